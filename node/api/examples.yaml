@@ -4,7 +4,7 @@ approveChange:
         POST /api/members/approvals
         Content-Type: application/cbor
 
-        (191 bytes, here in hex) a66373696758405a5840b40cba002373d70eaaaeb1f8e97a8dd7b8626f5f52ddb3a654aac62a36725f6e0502f95723b2cb202b745ba7e2dfadc4e96aa576a3e3297890a23b4c086466726f6d58205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c9646d6164651a6b411e8e6565706f636800666368616e6765582aa16672656d6f76655820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b2145567657870697265731a6b412c9e
+        (191 bytes, here in hex) a6637369675840289653ff0cdb12a9cc08f0194d80aace5071b3e63ce2f8fe7e624e7ed76052bc34553e90a3c31662d48d963ad105f955d1e75bd902aef910362e75e3df9b08046466726f6d58205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c9646d6164651a6b4151c76565706f636800666368616e6765582aa16672656d6f76655820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b2145567657870697265731a6b415fd7
     answer: |
         202 Accepted
         Content-Type: application/json
@@ -27,7 +27,7 @@ approveChange:
               "weight": 1,
               "threshold": 2,
               "own": true,
-              "expires": 1799433374
+              "expires": 1799446487
             }
           ]
         }
@@ -51,8 +51,8 @@ askFaucet:
             "USDC": "100"
           },
           "transactions": [
-            "5fvB8MC1ngGLqMsFdtx3fxNohr6HsqvUMcRhceRMn7AotAdnuLcni8rxFpaa1mgzGvK42tPGnEe3MetFqsVCfePv",
-            "sgvBZr64LangHufjPMm2JYeRiuvewNDv27wbfX1xTLLZg1gUncmJAtkWMorpCGRahwWLLKSqa4LHyPgQ8wKPs2o"
+            "JjLh87UpsDj6iKeDKbsQouNwae1rJtVhmSWNjNtwj296oW45XRcCS5DGq8nmPk2uw9WFMc6MW6BmaScXwWGM1LJ",
+            "4JhYVrB9HAb9NBa4axzoem56JMtzMPAcJW4YyKSD7QmLshDzQRKWXwNE4S3j7AV43kpSZWU3kGxKvyAMDnD7jr2v"
           ],
           "again": false
         }
@@ -75,7 +75,7 @@ createSessionKey:
 
         {
           "v": 1,
-          "network": "cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+          "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
           "kind": "session",
           "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "to": "4Q3ga6gpqUGNvtzAFmN1kTHBfzDET1HjyY5BaM9SnjWL",
@@ -85,9 +85,9 @@ createSessionKey:
             "pay"
           ],
           "nonce": "2",
-          "created": 1799429774,
-          "expires": 1799430374,
-          "sig": "4qMu8wvBTd7JkHUjLFoH114Mv73dnfFuG7fsFTZyfuc75pSFjzqDcfxWhKFJxPZQc1CKaVyXph1jqy9rL3qLHZbb"
+          "created": 1799442887,
+          "expires": 1799443487,
+          "sig": "5gvzEENbkeH4h8xLL8K3P8em47JWkBxZ7Ev552NirudUcgZKyCDiL7A8s2FyhYcfmUugUJjpf2c1wxCc41JZxEeR"
         }
     answer: |
         202 Accepted
@@ -96,7 +96,7 @@ createSessionKey:
         {
           "results": [
             {
-              "id": "bafkreidbpbpkwrfjs4y4pncdndey5updrapefh6djp6hoppdwq2wdxctdq",
+              "id": "bafkreiane5kvk3x6ugkh6q3k5avnuuyaoomhi4yvuwnplmczf24wtczmam",
               "state": "pending"
             }
           ]
@@ -108,7 +108,7 @@ dial:
         Content-Type: application/json
 
         {
-          "address": "/ip4/127.0.0.1/tcp/35045/p2p/12D3KooWH64Y22LAE4xnCLFDqBKwm3CX1GLF7ToSTDQibCPRGE87"
+          "address": "/ip4/127.0.0.1/tcp/34181/p2p/12D3KooWH64Y22LAE4xnCLFDqBKwm3CX1GLF7ToSTDQibCPRGE87"
         }
     answer: |
         200 OK
@@ -134,20 +134,20 @@ draftVaultTransaction:
 
         {
           "move": "deposit",
-          "transaction": "AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQdEoqBuyn5qsR7zcQ1v1o6uQLrek1ecFGvpqaZe6ITlMWzPPUlpwxI9UadLykhWPIdQJXe1U/oO2qd/pTDxKXd7dxuR8uMBxaVN1ySkOuGiI9FgJgu0RXVLlldOhrgfynyd1BAVn6fy6sT7p+Jme8XA4FiyUA4H5fb0/DF/xCzHegMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqWu3pbms7rJGrXhuhlWDiCUERh6WEZR/OVgkj1d6zOim8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G9MZQeOEUC7y73s9hwCXO0PqVY1jXxeUcZsmjwlPBPJGAIFAAUCwCcJAAYIAAIIAwQBCQcNAwEAAABAS0wAAAAAAA==",
+          "transaction": "AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQcf8E1riSA6QB+g2jLrwofGuvp3X5ZiTGnH+EAikn+yWF6gTtE0ei7vWn2NE8FszrX1rcj1HAxU33oFef1WeuxDndQQFZ+n8urE+6fiZnvFwOBYslAOB+X29Pwxf8Qsx3rsBBKsqFU36seThfGbDSzFkK7+XpDJEROmREBc0iLsPgMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqcJNdAeB7RuXc89Wwk/QWIXGwG2sM6Prk1rQmhO8RnBB8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G8yUYnJBpyJ999W5uBKWnXqhECJymw93sz6eQ0MZgbqogIFAAUCwCcJAAYIAAQIAQMCCQcNAwEAAABAS0wAAAAAAA==",
           "entry": 1,
           "cost": "10000",
-          "last_valid_height": 310
+          "last_valid_height": 361
         }
 followIntent:
     request: |
-        GET /api/intents/bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam/events
+        GET /api/intents/bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de/events
     answer: |
         200 OK
         Content-Type: text/event-stream
 
         event: status
-        data: {"id":"bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam","state":"settled","intent":{"v":1,"network":"cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA","kind":"pay","from":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr","to":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","amount":"250000","fee":"250","nonce":"1","created":1799429774,"expires":1799430374,"memo":"order 1042","sig":"3tMvZkjM9xwW14zd2iA8ZorGPWeyZm5ie2hodGxpbV8UDNTnxgpGxeyxrDQUR58chh8Vr4zQ34puVEyNA89kdkR3"},"received":1799429774,"accepted":{"height":1,"view":0,"time":1799429774,"batch":"bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq","proof":{"id":"bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam","height":1,"leaf":"0129b0ef0df117f6c4fdd63c76835e86844ae9753802f581f17e77d2cb40f6f703","index":0,"size":4,"path":["af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8","8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"],"outcome_root":"81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451","header":{"network":"2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA","epoch":0,"height":1,"generation":0,"time":1799429774,"view":0,"leader":"BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND","vrf_output":"0367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa","vrf_proof":"026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd94","previous":"1ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5","batch":"bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq","count":1,"bytes":437,"outcome_root":"81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451","state_digest":"82f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee180","cut_number":"7","cut_hash":"4dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f815","settlement_head":"5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","digest":"3f42252a3ac311d97fd7820f549da3b44756efffdbfae96e27b916390a34de27"},"header_body":"b36176016474696d651a6b411e8e647669657700656261746368d82a58250001711220746f8969bed496b74fb3b5acd9c8f9736a04b627e3b365b9468f4b0ddac399346562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5686375745f6861736858204dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f8156870726576696f757358201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5697672665f70726f6f665851026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd946a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458200367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa6c6f7574636f6d655f726f6f74582081ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc054516c73746174655f646967657374582082f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee1806f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","certificate":{"view":0,"signatures":[{"member":"BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND","sig":"4MRgJh4FYwbNJiufVPLan1tqnpM276Q6jpR78r4cq1yUSYUpz2sAxXb7csuSxkLit4r6f83kvSs28X17pEX6Gkba"}]}}},"settled":{"transactions":["4Kt1m2TeRW6FyN9bQKS8jAmdQ3Ehn32Mn5xNgWTa5GvoTwFP3qvE2zzVv6zxZkXv4mL3d6hHnZHdVyUT1Mu7zbVY"],"slot":103,"time":1799429774},"progress":{"step":"final","height":1,"chunks":2,"applied":2}}
+        data: {"id":"bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de","state":"settled","intent":{"v":1,"network":"cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni","kind":"pay","from":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr","to":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","amount":"250000","fee":"250","nonce":"1","created":1799442887,"expires":1799443487,"memo":"order 1042","sig":"2zhBvAEKDkV5UXwPLDkUotKECxPBALkEwXADKyMbYYfA9G3yAxQuJTWs2sQcKWWLMoGqH3VdQZW4cCocsAC98Pmz"},"received":1799442887,"accepted":{"height":1,"view":0,"time":1799442887,"batch":"bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq","proof":{"id":"bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de","height":1,"leaf":"01b7f33e46366e1cd1d064ad9a407d855a4d4263b8acc436dedd162e5f37c8dd19","index":0,"size":4,"path":["af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8","8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"],"outcome_root":"cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910","header":{"network":"9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni","epoch":0,"height":1,"generation":0,"time":1799442887,"view":0,"leader":"BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND","vrf_output":"2be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc52","vrf_proof":"03880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c119746812","previous":"7ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df","batch":"bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq","count":1,"bytes":437,"outcome_root":"cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910","state_digest":"1c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c","cut_number":"7","cut_hash":"f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f","settlement_head":"5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","digest":"4ac0f8029047292db7dff0d902e2b82b79e977d1ba97b98c68fd7567f99d8006"},"header_body":"b36176016474696d651a6b4151c7647669657700656261746368d82a58250001711220ab4cdbfd8145d480552842c62607bf07cc7234c0ded8f38f645559d7015ead146562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df686375745f686173685820f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f6870726576696f757358207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df697672665f70726f6f66585103880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c1197468126a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc526c6f7574636f6d655f726f6f745820cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f9106c73746174655f64696765737458201c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c6f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","certificate":{"view":0,"signatures":[{"member":"BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND","sig":"awTQavBk8tjNEpxqDeWgKwiNEacMTEHErANVxrNJ22ME6necB67krB7DD5gW6HyD98dh1XeJBXH23TfbM9qYwMN"}]}}},"settled":{"transactions":["uuoU1FXGCV3PbzvNeGzovxGG5j7sMsLgaFo8pdXrS8y8KwcpAqP4B4KgHhh6nGm4C5sPefapyYcveJq5ENNmKc1"],"slot":155,"time":1799442887},"progress":{"step":"final","height":1,"chunks":2,"applied":2}}
 getActivity:
     request: |
         GET /api/activity
@@ -172,7 +172,7 @@ getActivity:
           "heights": [
             {
               "height": 1,
-              "time": 1799429774,
+              "time": 1799442887,
               "intents": 1,
               "gross": {
                 "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz": "250000"
@@ -180,27 +180,49 @@ getActivity:
               "net": {
                 "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz": "250250"
               },
-              "decided_ms": 102,
-              "final_ms": 25
+              "decided_ms": 108,
+              "final_ms": 56,
+              "netted": [
+                {
+                  "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
+                  "owed": "250250",
+                  "moved": "250250",
+                  "saved": "0",
+                  "percent": "0"
+                }
+              ]
             }
-          ]
+          ],
+          "savings": {
+            "since": 1,
+            "heights": 1,
+            "mints": [
+              {
+                "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
+                "owed": "250250",
+                "moved": "250250",
+                "saved": "0",
+                "percent": "0"
+              }
+            ]
+          }
         }
 getBatch:
     request: |
-        GET /api/batches/bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq
+        GET /api/batches/bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "cid": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
-          "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+          "cid": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
+          "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
           "height": 1,
           "previous": null,
           "count": 1,
           "bundles": [
             {
-              "cid": "bafyreihmo3lodymnt2fmd57pjx3ao7d5iezphvu63eij7teaegeqaeubme",
+              "cid": "bafyreie6vzq573yj3vwb7oadyqs2delgwiq24zz3ttomu6q6qkhapbqwuu",
               "taken": [
                 0
               ]
@@ -208,10 +230,10 @@ getBatch:
           ],
           "intents": [
             {
-              "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
+              "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
               "intent": {
                 "v": 1,
-                "network": "cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+                "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
                 "kind": "pay",
                 "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -219,22 +241,22 @@ getBatch:
                 "amount": "250000",
                 "fee": "250",
                 "nonce": "1",
-                "created": 1799429774,
-                "expires": 1799430374,
+                "created": 1799442887,
+                "expires": 1799443487,
                 "memo": "order 1042",
-                "sig": "3tMvZkjM9xwW14zd2iA8ZorGPWeyZm5ie2hodGxpbV8UDNTnxgpGxeyxrDQUR58chh8Vr4zQ34puVEyNA89kdkR3"
+                "sig": "2zhBvAEKDkV5UXwPLDkUotKECxPBALkEwXADKyMbYYfA9G3yAxQuJTWs2sQcKWWLMoGqH3VdQZW4cCocsAC98Pmz"
               }
             }
           ]
         }
 getBlock:
     request: |
-        GET /ipfs/bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq?format=raw
+        GET /ipfs/bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq?format=raw
     answer: |
         200 OK
         Content-Type: application/vnd.ipld.raw
 
-        (130 bytes, here in hex) a561760166686569676874016762756e646c657381a26574616b656e41016662756e646c65d82a58250001711220ec76d6e1e18d9e8ac1f7ef4df6077c7d4132f3d69ed9109fcc80218900128161676e6574776f726b58201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a56870726576696f7573f6
+        (130 bytes, here in hex) a561760166686569676874016762756e646c657381a26574616b656e41016662756e646c65d82a582500017112209eae61dfef09dd6c1fb803c425a19166b221ae673b9cdcca7a1e828e078616a5676e6574776f726b58207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df6870726576696f7573f6
 getCards:
     request: |
         GET /api/cards?item=57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr/ticket-7
@@ -278,7 +300,7 @@ getChunks:
         Content-Type: application/json
 
         {
-          "certificate": "a461760164626f647959023db36176016474696d651a6b411e8e647669657700656261746368d82a58250001711220746f8969bed496b74fb3b5acd9c8f9736a04b627e3b365b9468f4b0ddac399346562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5686375745f6861736858204dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f8156870726576696f757358201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5697672665f70726f6f665851026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd946a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458200367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa6c6f7574636f6d655f726f6f74582081ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc054516c73746174655f646967657374582082f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee1806f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af506476696577006a7369676e61747572657381a2637369675840a7aa475ac94650f8d0aee8a1c1f3ca8515e6003270af8fc2c3e767eb7b67a402a4d7bf68951bd764b6413dc41e711d62d068eba8790bf210c7dfac06cde4f409666d656d626572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2",
+          "certificate": "a461760164626f647959023db36176016474696d651a6b4151c7647669657700656261746368d82a58250001711220ab4cdbfd8145d480552842c62607bf07cc7234c0ded8f38f645559d7015ead146562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df686375745f686173685820f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f6870726576696f757358207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df697672665f70726f6f66585103880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c1197468126a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc526c6f7574636f6d655f726f6f745820cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f9106c73746174655f64696765737458201c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c6f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af506476696577006a7369676e61747572657381a26373696758401d4481cb418fd3a7833a42e90f77fa9988a4cfd029009594eec6cd95b67bd51901cf9a64bd39e098b68b0708756ee31155188dd965e5e12212c57ed18fd9510d666d656d626572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2",
           "chunks": [
             "00f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f018aa30f",
             "01f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f00fa010290a10f"
@@ -304,16 +326,16 @@ getEvidence:
                   "kind": "prepare",
                   "view": 9,
                   "digest": "0200000000000000000000000000000000000000000000000000000000000000",
-                  "sig": "4WkReKJXktxEWRrirdbDsNYzAWxuxR86BFti93rJgpNjJt57Qg71fkTAA42aditQ4j5uAPYSHgJG53xA8GPDMuHq"
+                  "sig": "4NDHtpXo7cJhN6djgCDZeeQaX3cKS6kaFMo8aUGrPq9zQH1hbqRKbZNGUjEdmSn32FC7XsQ8rRf3YUMJZQ7s5hEy"
                 },
                 {
                   "kind": "prepare",
                   "view": 9,
                   "digest": "0100000000000000000000000000000000000000000000000000000000000000",
-                  "sig": "5Sd2CkTfd5XBtWZw8xUT33QCCk5mGxFVryJt5Z7H8kJGcyYE5mA9D9RyYzk2gASDHsqQm2BwFrtScA6E69fgRtsW"
+                  "sig": "4hnuQjk1YN31tMvYbYUdCfMZMp9GEdwxD6x8VhFyL2sMJSnXswRn1DG59V6gCo7Cor2oFg1SU5vS1AUkrC1zgV68"
                 }
               ],
-              "proof": "a2616158bea8637369675840afb484a5f1dbce59778ccf8a116afa7e36ad1e7bb19b89dc28ac26a36b0f3eabf1d729350492710a9555b72eadc03803219454c333bc82a282ea23b8797ff1006466726f6d5820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b21455646b696e64026476696577096565706f636800666469676573745820020000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00616258bea8637369675840de29a0f152eb7610500dcb12d76f0c53ad4c0831581a16f29b2542ce2cdf8ea6947c62165593f5ea78c439d27c79fe1f27deaf3a974b433b773753f744f9720d6466726f6d5820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b21455646b696e64026476696577096565706f636800666469676573745820010000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00"
+              "proof": "a2616158bea8637369675840a857e5adfd2bfff194cefb4104d535920c23727357e42b823e9c6a58328ece0df6cdf8d1487e7e2a44e66d4c9a4a810c80be1799d0904efd8fc01491ed51850a6466726f6d5820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b21455646b696e64026476696577096565706f636800666469676573745820020000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00616258bea8637369675840b93a5d48f30144d65deaaf175ec7eb3baee762b544950fedd0dbb6176361ff9a0d73bc951dd349f081458bdc486acc2b4c0c902eb32a3f287aaef058c41f3a016466726f6d5820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b21455646b696e64026476696577096565706f636800666469676573745820010000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00"
             }
           ]
         }
@@ -326,7 +348,7 @@ getFaucet:
 
         {
           "network": "cluster-test",
-          "network_hash": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+          "network_hash": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
           "lamports": "1000000000",
           "tokens": {
             "USDC": "100"
@@ -345,8 +367,8 @@ getHistory:
             {
               "type": "intent",
               "state": "settled",
-              "time": 1799429774,
-              "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
+              "time": 1799442887,
+              "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
               "kind": "pay",
               "height": 1,
               "direction": "out",
@@ -356,14 +378,14 @@ getHistory:
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
               "amount": "250000",
               "balance": "749750",
-              "slot": 103,
-              "transaction": "4Kt1m2TeRW6FyN9bQKS8jAmdQ3Ehn32Mn5xNgWTa5GvoTwFP3qvE2zzVv6zxZkXv4mL3d6hHnZHdVyUT1Mu7zbVY",
+              "slot": 155,
+              "transaction": "uuoU1FXGCV3PbzvNeGzovxGG5j7sMsLgaFo8pdXrS8y8KwcpAqP4B4KgHhh6nGm4C5sPefapyYcveJq5ENNmKc1",
               "nonce": "1"
             },
             {
               "type": "event",
               "state": "settled",
-              "time": 1799429773,
+              "time": 1799442886,
               "height": 1,
               "direction": "in",
               "event": "deposit",
@@ -372,25 +394,25 @@ getHistory:
               "entry": 1,
               "amount": "1000000",
               "balance": "1000000",
-              "slot": 81,
-              "transaction": "3PgvqdPd76Er2QhrjuxqwzJCAbrekMAHHf8EdrUKeqsC4DBbnxKeNGmZNdxzWvaaos631kWAD5GQwnhKLsoNG6uk"
+              "slot": 98,
+              "transaction": "539QYo3mwWVVySTHbVuTT3ajkDkxwjrEDEJ9G1NhxKoL9Qp1vtrgmx6x6UajSLqxu3ZkS6Sad1tGv6kGUZWFR8kJ"
             }
           ],
           "next": "3"
         }
 getIntent:
     request: |
-        GET /api/intents/bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam
+        GET /api/intents/bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
+          "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
           "state": "settled",
           "intent": {
             "v": 1,
-            "network": "cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+            "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
             "kind": "pay",
             "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
             "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -398,56 +420,56 @@ getIntent:
             "amount": "250000",
             "fee": "250",
             "nonce": "1",
-            "created": 1799429774,
-            "expires": 1799430374,
+            "created": 1799442887,
+            "expires": 1799443487,
             "memo": "order 1042",
-            "sig": "3tMvZkjM9xwW14zd2iA8ZorGPWeyZm5ie2hodGxpbV8UDNTnxgpGxeyxrDQUR58chh8Vr4zQ34puVEyNA89kdkR3"
+            "sig": "2zhBvAEKDkV5UXwPLDkUotKECxPBALkEwXADKyMbYYfA9G3yAxQuJTWs2sQcKWWLMoGqH3VdQZW4cCocsAC98Pmz"
           },
-          "received": 1799429774,
+          "received": 1799442887,
           "accepted": {
             "height": 1,
             "view": 0,
-            "time": 1799429774,
-            "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
+            "time": 1799442887,
+            "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
             "proof": {
-              "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
+              "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
               "height": 1,
-              "leaf": "0129b0ef0df117f6c4fdd63c76835e86844ae9753802f581f17e77d2cb40f6f703",
+              "leaf": "01b7f33e46366e1cd1d064ad9a407d855a4d4263b8acc436dedd162e5f37c8dd19",
               "index": 0,
               "size": 4,
               "path": [
                 "af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8",
                 "8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"
               ],
-              "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
+              "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
               "header": {
-                "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+                "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
                 "epoch": 0,
                 "height": 1,
                 "generation": 0,
-                "time": 1799429774,
+                "time": 1799442887,
                 "view": 0,
                 "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                "vrf_output": "0367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa",
-                "vrf_proof": "026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd94",
-                "previous": "1ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5",
-                "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
+                "vrf_output": "2be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc52",
+                "vrf_proof": "03880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c119746812",
+                "previous": "7ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df",
+                "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
                 "count": 1,
                 "bytes": 437,
-                "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
-                "state_digest": "82f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee180",
+                "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
+                "state_digest": "1c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c",
                 "cut_number": "7",
-                "cut_hash": "4dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f815",
+                "cut_hash": "f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f",
                 "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-                "digest": "3f42252a3ac311d97fd7820f549da3b44756efffdbfae96e27b916390a34de27"
+                "digest": "4ac0f8029047292db7dff0d902e2b82b79e977d1ba97b98c68fd7567f99d8006"
               },
-              "header_body": "b36176016474696d651a6b411e8e647669657700656261746368d82a58250001711220746f8969bed496b74fb3b5acd9c8f9736a04b627e3b365b9468f4b0ddac399346562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5686375745f6861736858204dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f8156870726576696f757358201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5697672665f70726f6f665851026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd946a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458200367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa6c6f7574636f6d655f726f6f74582081ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc054516c73746174655f646967657374582082f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee1806f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
+              "header_body": "b36176016474696d651a6b4151c7647669657700656261746368d82a58250001711220ab4cdbfd8145d480552842c62607bf07cc7234c0ded8f38f645559d7015ead146562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df686375745f686173685820f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f6870726576696f757358207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df697672665f70726f6f66585103880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c1197468126a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc526c6f7574636f6d655f726f6f745820cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f9106c73746174655f64696765737458201c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c6f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
                     "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                    "sig": "4MRgJh4FYwbNJiufVPLan1tqnpM276Q6jpR78r4cq1yUSYUpz2sAxXb7csuSxkLit4r6f83kvSs28X17pEX6Gkba"
+                    "sig": "awTQavBk8tjNEpxqDeWgKwiNEacMTEHErANVxrNJ22ME6necB67krB7DD5gW6HyD98dh1XeJBXH23TfbM9qYwMN"
                   }
                 ]
               }
@@ -455,10 +477,10 @@ getIntent:
           },
           "settled": {
             "transactions": [
-              "4Kt1m2TeRW6FyN9bQKS8jAmdQ3Ehn32Mn5xNgWTa5GvoTwFP3qvE2zzVv6zxZkXv4mL3d6hHnZHdVyUT1Mu7zbVY"
+              "uuoU1FXGCV3PbzvNeGzovxGG5j7sMsLgaFo8pdXrS8y8KwcpAqP4B4KgHhh6nGm4C5sPefapyYcveJq5ENNmKc1"
             ],
-            "slot": 103,
-            "time": 1799429774
+            "slot": 155,
+            "time": 1799442887
           },
           "progress": {
             "step": "final",
@@ -483,8 +505,8 @@ getItem:
             {
               "height": 2,
               "owner": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
-              "time": 1799429774,
-              "id": "bafkreifnihmqiahpfgtckbjsurmwmg7jany5v33n6cw5s2zyh4otbrxkiu",
+              "time": 1799442887,
+              "id": "bafkreif4jy62hqbm7j6v5lt766z4uj4e6fnquw3b5eht6az7jnyt5yubcm",
               "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"
             }
           ]
@@ -505,8 +527,8 @@ getItemOf:
             {
               "height": 2,
               "owner": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
-              "time": 1799429774,
-              "id": "bafkreifnihmqiahpfgtckbjsurmwmg7jany5v33n6cw5s2zyh4otbrxkiu",
+              "time": 1799442887,
+              "id": "bafkreif4jy62hqbm7j6v5lt766z4uj4e6fnquw3b5eht6az7jnyt5yubcm",
               "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"
             }
           ]
@@ -520,7 +542,7 @@ getNetwork:
 
         {
           "name": "cluster-test",
-          "hash": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+          "hash": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
           "mints": [
             {
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -546,7 +568,7 @@ getNetwork:
           "threshold": 0,
           "epoch": 0,
           "epochs": [],
-          "time": 1799429763,
+          "time": 1799442876,
           "parameters": {
             "min_intents": 1,
             "max_intents": 10000,
@@ -562,16 +584,16 @@ getNetwork:
             "max_items": 1024
           },
           "chain": {
-            "cluster": "847sXiegBFKsop5v6W1k1gwZhP1FhA5q4tMBCgJ384Ts",
+            "cluster": "Go6v5pad9SikP98WBcGemjNn4TuFFLF2Hh4aut51iW2m",
             "program_id": "ParadoxVau1t1111111111111111111111111111111",
             "code_hash": "6M9YPZR9ij1ApYdGFY1dPhJnkGVSwjPjMsLrzw5Hinnr",
-            "vault": "8KkKGSgWxYXBvB9PtfZYox7JXbG34zvRZpkQdDrxgEeW",
+            "vault": "GtJpVU1Pdic4fSzUZ9D6DQHaYznK5zzHFE9JK5xHcyaD",
             "withdraw_delay": 2,
             "drop_time": 2,
             "gap": 2
           },
           "bootstrap": [
-            "/ip4/127.0.0.1/tcp/44851/p2p/12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69"
+            "/ip4/127.0.0.1/tcp/40093/p2p/12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69"
           ],
           "roll": {
             "absent": [],
@@ -591,7 +613,7 @@ getNonce:
           "signer": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "next": "1",
           "floor": "0",
-          "sign_in": "127.0.0.1:42287 wants you to sign in with your Solana account:\n57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:42287\nVersion: 1\nNonce: 749aeb6d2bc0e38f7e76ed8c4bf9376a5577692c8317b0f3\nIssued At: 2027-01-08T17:36:14Z\nExpiration Time: 2027-01-08T17:41:14Z"
+          "sign_in": "127.0.0.1:46755 wants you to sign in with your Solana account:\n57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:46755\nVersion: 1\nNonce: 5c3dfd62e6035512b77cbf626276faeb262f95443f082cd6\nIssued At: 2027-01-08T21:14:47Z\nExpiration Time: 2027-01-08T21:19:47Z"
         }
 getPicture:
     request: |
@@ -600,53 +622,68 @@ getPicture:
         200 OK
         Content-Type: image/svg+xml
 
-        <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1200 764" width="1200" height="764" font-family="Inter,'Segoe UI',Helvetica,Arial,'DejaVu Sans',sans-serif" role="img" aria-label="0.25025 USDC owed, fees included, 0.25025 USDC net, saving 0.0 %">…</svg>
+        <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1200 764" width="1200" height="764" font-family="Inter,'Segoe UI',Helvetica,Arial,'DejaVu Sans',sans-serif" role="img" aria-label="0.25025 USDC owed, 0.25025 USDC moved, 0 USDC saved (0 %)">…</svg>
 getProof:
     request: |
-        GET /api/rounds/1/proof/bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam
+        GET /api/rounds/1/proof/bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
+          "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
+          "intent": {
+            "v": 1,
+            "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+            "kind": "pay",
+            "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
+            "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
+            "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
+            "amount": "250000",
+            "fee": "250",
+            "nonce": "1",
+            "created": 1799442887,
+            "expires": 1799443487,
+            "memo": "order 1042",
+            "sig": "2zhBvAEKDkV5UXwPLDkUotKECxPBALkEwXADKyMbYYfA9G3yAxQuJTWs2sQcKWWLMoGqH3VdQZW4cCocsAC98Pmz"
+          },
           "height": 1,
-          "leaf": "0129b0ef0df117f6c4fdd63c76835e86844ae9753802f581f17e77d2cb40f6f703",
+          "leaf": "01b7f33e46366e1cd1d064ad9a407d855a4d4263b8acc436dedd162e5f37c8dd19",
           "index": 0,
           "size": 4,
           "path": [
             "af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8",
             "8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"
           ],
-          "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
+          "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
           "header": {
-            "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+            "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
             "epoch": 0,
             "height": 1,
             "generation": 0,
-            "time": 1799429774,
+            "time": 1799442887,
             "view": 0,
             "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-            "vrf_output": "0367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa",
-            "vrf_proof": "026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd94",
-            "previous": "1ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5",
-            "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
+            "vrf_output": "2be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc52",
+            "vrf_proof": "03880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c119746812",
+            "previous": "7ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df",
+            "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
             "count": 1,
             "bytes": 437,
-            "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
-            "state_digest": "82f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee180",
+            "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
+            "state_digest": "1c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c",
             "cut_number": "7",
-            "cut_hash": "4dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f815",
+            "cut_hash": "f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f",
             "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-            "digest": "3f42252a3ac311d97fd7820f549da3b44756efffdbfae96e27b916390a34de27"
+            "digest": "4ac0f8029047292db7dff0d902e2b82b79e977d1ba97b98c68fd7567f99d8006"
           },
-          "header_body": "b36176016474696d651a6b411e8e647669657700656261746368d82a58250001711220746f8969bed496b74fb3b5acd9c8f9736a04b627e3b365b9468f4b0ddac399346562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5686375745f6861736858204dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f8156870726576696f757358201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5697672665f70726f6f665851026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd946a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458200367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa6c6f7574636f6d655f726f6f74582081ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc054516c73746174655f646967657374582082f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee1806f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
+          "header_body": "b36176016474696d651a6b4151c7647669657700656261746368d82a58250001711220ab4cdbfd8145d480552842c62607bf07cc7234c0ded8f38f645559d7015ead146562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df686375745f686173685820f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f6870726576696f757358207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df697672665f70726f6f66585103880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c1197468126a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc526c6f7574636f6d655f726f6f745820cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f9106c73746174655f64696765737458201c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c6f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
           "certificate": {
             "view": 0,
             "signatures": [
               {
                 "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                "sig": "4MRgJh4FYwbNJiufVPLan1tqnpM276Q6jpR78r4cq1yUSYUpz2sAxXb7csuSxkLit4r6f83kvSs28X17pEX6Gkba"
+                "sig": "awTQavBk8tjNEpxqDeWgKwiNEacMTEHErANVxrNJ22ME6necB67krB7DD5gW6HyD98dh1XeJBXH23TfbM9qYwMN"
               }
             ]
           }
@@ -660,32 +697,32 @@ getRound:
 
         {
           "header": {
-            "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+            "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
             "epoch": 0,
             "height": 1,
             "generation": 0,
-            "time": 1799429774,
+            "time": 1799442887,
             "view": 0,
             "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-            "vrf_output": "0367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa",
-            "vrf_proof": "026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd94",
-            "previous": "1ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5",
-            "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
+            "vrf_output": "2be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc52",
+            "vrf_proof": "03880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c119746812",
+            "previous": "7ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df",
+            "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
             "count": 1,
             "bytes": 437,
-            "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
-            "state_digest": "82f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee180",
+            "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
+            "state_digest": "1c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c",
             "cut_number": "7",
-            "cut_hash": "4dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f815",
+            "cut_hash": "f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f",
             "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-            "digest": "3f42252a3ac311d97fd7820f549da3b44756efffdbfae96e27b916390a34de27"
+            "digest": "4ac0f8029047292db7dff0d902e2b82b79e977d1ba97b98c68fd7567f99d8006"
           },
           "certificate": {
             "view": 0,
             "signatures": [
               {
                 "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                "sig": "4MRgJh4FYwbNJiufVPLan1tqnpM276Q6jpR78r4cq1yUSYUpz2sAxXb7csuSxkLit4r6f83kvSs28X17pEX6Gkba"
+                "sig": "awTQavBk8tjNEpxqDeWgKwiNEacMTEHErANVxrNJ22ME6necB67krB7DD5gW6HyD98dh1XeJBXH23TfbM9qYwMN"
               }
             ]
           },
@@ -699,20 +736,30 @@ getRound:
             },
             "net": {
               "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz": "250250"
-            }
+            },
+            "payments": 1,
+            "netted": [
+              {
+                "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
+                "owed": "250250",
+                "moved": "250250",
+                "saved": "0",
+                "percent": "0"
+              }
+            ]
           },
           "settlement": {
             "state": "settled",
             "transactions": [
-              "4Kt1m2TeRW6FyN9bQKS8jAmdQ3Ehn32Mn5xNgWTa5GvoTwFP3qvE2zzVv6zxZkXv4mL3d6hHnZHdVyUT1Mu7zbVY"
+              "uuoU1FXGCV3PbzvNeGzovxGG5j7sMsLgaFo8pdXrS8y8KwcpAqP4B4KgHhh6nGm4C5sPefapyYcveJq5ENNmKc1"
             ],
-            "slot": 103,
-            "time": 1799429774,
+            "slot": 155,
+            "time": 1799442887,
             "chunks": 2,
             "applied": 2,
-            "milliseconds": 25
+            "milliseconds": 56
           },
-          "decided": 1799429774
+          "decided": 1799442887
         }
 getSignIn:
     request: |
@@ -722,18 +769,18 @@ getSignIn:
         Content-Type: application/json
 
         {
-          "text": "127.0.0.1:42287 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:42287\nVersion: 1\nNonce: 22c1d2942ab86fabda351016ea504b944124d816ba6a0b4a\nIssued At: 2027-01-08T17:36:14Z\nExpiration Time: 2027-01-08T17:41:14Z",
+          "text": "127.0.0.1:46755 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:46755\nVersion: 1\nNonce: 1160c694a43f282a432dcdf21d31857c953f560c6ead8585\nIssued At: 2027-01-08T21:14:48Z\nExpiration Time: 2027-01-08T21:19:48Z",
           "input": {
-            "domain": "127.0.0.1:42287",
+            "domain": "127.0.0.1:46755",
             "address": "J9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX",
             "statement": "Operate this node of the Paradox network cluster-test. It moves no funds.",
-            "uri": "http://127.0.0.1:42287",
+            "uri": "http://127.0.0.1:46755",
             "version": "1",
-            "nonce": "22c1d2942ab86fabda351016ea504b944124d816ba6a0b4a",
-            "issuedAt": "2027-01-08T17:36:14Z",
-            "expirationTime": "2027-01-08T17:41:14Z"
+            "nonce": "1160c694a43f282a432dcdf21d31857c953f560c6ead8585",
+            "issuedAt": "2027-01-08T21:14:48Z",
+            "expirationTime": "2027-01-08T21:19:48Z"
           },
-          "expires": 1799430074
+          "expires": 1799443188
         }
 getStatement:
     request: |
@@ -745,8 +792,8 @@ getStatement:
         {
           "wallet": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "height": 1,
-          "time": 1799429774,
-          "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
+          "time": 1799442887,
+          "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
           "balances": [
             {
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -765,7 +812,7 @@ getStatement:
           "given": [],
           "intents": [
             {
-              "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
+              "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
               "kind": "pay",
               "direction": "out",
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -792,15 +839,15 @@ getStats:
             "bytes": 308
           },
           "traffic": {
-            "bytes_in": "0",
-            "bytes_out": "0",
+            "bytes_in": "2970",
+            "bytes_out": "6003",
             "blocks_in": "0",
             "blocks_out": "3",
             "blocks_duplicate": "0"
           },
           "disk": {
             "used": "86016",
-            "free": "25171628032"
+            "free": "24733016064"
           },
           "totals": {
             "paradox_bundles_made_bytes_total": 1510,
@@ -844,7 +891,7 @@ getStatus:
         {
           "version": "test",
           "network": "cluster-test",
-          "network_hash": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+          "network_hash": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
           "member": "m0",
           "voting": "voting",
           "height": 3,
@@ -861,8 +908,8 @@ getStatus:
           "quorum": true,
           "chain": {
             "height": 3,
-            "slot": 161,
-            "time": 1799429774,
+            "slot": 212,
+            "time": 1799442888,
             "events": "11"
           },
           "history": {
@@ -875,14 +922,14 @@ getStatus:
           "settling": {
             "payer": "9FjA4JvG28qn2BjdzovxwnXSKqKFaH8tek6r9kcmTHEZ",
             "lamports": "100000000000",
-            "since": 1799429774,
+            "since": 1799442887,
             "heights": 0,
             "spent": "0",
             "earned": []
           },
-          "state_digest": "05091851a81edcf2fc296ffc9c45c8d3df2d03606ceb5ac5da234f59278f56d0",
-          "started": 1799429774,
-          "time": 1799429774
+          "state_digest": "a0b13df4db784ab8a00875da3bafd96aa343a79df83bdddfb7f139ec58b708ce",
+          "started": 1799442886,
+          "time": 1799442888
         }
 getVaultItems:
     request: |
@@ -897,13 +944,13 @@ getVaultItems:
         }
 getVaultTransaction:
     request: |
-        GET /api/vault/transactions/5Pr15CxUKNcU8vtnidiznkzyGvEK3fCbGUWw9dqPiwTVsfdTQJ33XuLsSnGmeBhL9GCorHK8wJVoNhkYSHm1hXsu
+        GET /api/vault/transactions/3HsJ35tfmvK2kSR5ki9XyMQzq4vyuZrc2hf1BT8B7CF72RwQKW8zrq6bJ4VPZ7HXQSKTAgUewpKEow2vADUGPTRo
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "signature": "5Pr15CxUKNcU8vtnidiznkzyGvEK3fCbGUWw9dqPiwTVsfdTQJ33XuLsSnGmeBhL9GCorHK8wJVoNhkYSHm1hXsu",
+          "signature": "3HsJ35tfmvK2kSR5ki9XyMQzq4vyuZrc2hf1BT8B7CF72RwQKW8zrq6bJ4VPZ7HXQSKTAgUewpKEow2vADUGPTRo",
           "state": "finalized"
         }
 getVaultWallet:
@@ -942,29 +989,29 @@ getVoid:
             "height": 1,
             "generation": 0,
             "cause": "generation",
-            "time": 1799429774,
+            "time": 1799442887,
             "intents": 1
           },
           "ids": [
-            "bafkreifoa75zey3ty4ojscjoqr3sb4vihcdafq4ftawu4vplcdlwvn3mri"
+            "bafkreiemkyjfjljppgofrvcjhw3zqkjdrp7qcwfn774pvqeerlhq7cadge"
           ],
           "slices": [
             {
-              "slice_body": "b0617601646c617374f464726f6f7458209d4e299db2db8cfa40fff9152731067454a729189a16a5f559b425b2638c59f36474696d651a6b411fb96476696577006562797465731901246565706f63680065736c696365016668656967687401666c65616465725820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b214556762756e646c657381a26574616b656e41016662756e646c65d82a58250001711220dd103e306621a31c2aa8948616c3b7ab925a464cabe1c46988cf7c36000d9c93676e6574776f726b58201e3decf6bb429ec99707c80434703e9d1b682c1a42b156c1c67b4793eedb37c4686375745f6861736858207460815ecfa97025ac0c1e08523cfa1cc510f3736a8a6366f2423db588a109e86870726576696f757358201e3decf6bb429ec99707c80434703e9d1b682c1a42b156c1c67b4793eedb37c46a6375745f6e756d626572046a67656e65726174696f6e00",
+              "slice_body": "b0617601646c617374f464726f6f7458207492af7e75f209fba7efe6873065b27f730c301b6da09305433646d9260d4b666474696d651a6b4152f36476696577006562797465731901246565706f63680065736c696365016668656967687401666c65616465725820bde1f4826b31651a293d2c83c132931d207c4b27a57763413db4117dcfa7e97c6762756e646c657381a26574616b656e41016662756e646c65d82a582500017112204d77d6401a3aed23addcc1a55291e07e83947305698ca316d4ab5f5c7ff131f0676e6574776f726b582031bbe8faa757c5d88875429ae9011ce7c781aa28c836dc785ecd44af0b24d7bb686375745f686173685820d3c0d6331b92413b32189af1d966087f2c88cf2c5c865f359c88d3b7153bc7906870726576696f7573582031bbe8faa757c5d88875429ae9011ce7c781aa28c836dc785ecd44af0b24d7bb6a6375745f6e756d626572046a67656e65726174696f6e00",
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
                     "member": "76mgSo53UCmLDquXRsVdkMDiCcY9xeNGRcrn2SABnBng",
-                    "sig": "5PGkmN7VVmSyZvP8GMF5YryGw2Gnn5w1TzB6kCVZQpaWJu3YazBwY7qorDUQCU7e3NbxkfgHZDijpKKAdsyYEJEz"
+                    "sig": "3EZ5VG3jV3LSu3qH4HgY5PbpRfqC7nQjGGomQFZRbt4NH9pnNnw5XDqET4cSNKR9hmB2KVjtBCAQH9JHnWyrNLw5"
                   },
                   {
                     "member": "DnDtfQLvSqCHDQ8aBRrKt49wgJSzVBgkn1EvjdMDEUwm",
-                    "sig": "258mkQF9fMNL1Xxi8aDTdDUFBxJnKG3vgbiPYBpCgi2Lhth3ayk8oTQSjhwkB3BYd8q2LXnhQ9KrifmVqoBjSyJ7"
+                    "sig": "25YvH9vDLCDRFTVCcsCCscfAUAUFmWUsivMmeNkBz796TCHPMKnFkw9asaSVkJZ5CodZWGJkGLw9wY4YjUf2XueL"
                   },
                   {
                     "member": "EDFVmfBfJzWBCPFJbmb9z7c4Ze8BEFyjaUMLgRtBN4uT",
-                    "sig": "4FSY6G6ijpvUwQSUVDzC2KGwMjfiVEqiBGhHooce8S3a15ue8Qec8A5Jqf8ZJeymGqeKGHun8hpXKbT3bjEAoW3W"
+                    "sig": "bhzttbFsEAXxsp6TiDaAJLpAGmbTVvoW2hrU99YpaHZ4NLpTSMhcCjEFXjhYoMWnNoJ1xpmEeS3xySViftutRRg"
                   }
                 ]
               }
@@ -1000,14 +1047,14 @@ getWallet:
               "symbol": "USDC",
               "max_volume": "500000",
               "used": "0",
-              "expires": 1799430374,
+              "expires": 1799443487,
               "actions": [
                 "pay"
               ]
             }
           ],
           "pending": [
-            "bafkreiehusdyt3u6nsghcmqccsekg3elxmmw74m36pwgm7vmli5pbaniyi"
+            "bafkreid2dveh4mzvsoej5wbfmehgb446u6uze7eql3cgfs7lqep2gmslsy"
           ],
           "height": 2,
           "pending_sessions": [],
@@ -1026,7 +1073,7 @@ health:
             {
               "name": "chain",
               "status": "healthy",
-              "detail": "finalised slot 161, event 11; endpoint 1 answers (99360 calls a day)"
+              "detail": "finalised slot 186, event 9; endpoint 1 answers (61920 calls a day)"
             },
             {
               "name": "peers",
@@ -1041,12 +1088,12 @@ health:
             {
               "name": "disk",
               "status": "healthy",
-              "detail": "0 MB used, 24005 MB free, heights from 1 on are kept; about 0 MB of certificates and events are never pruned; at the present pace the volume lasts over 10 years"
+              "detail": "0 MB used, 23587 MB free, heights from 1 on are kept; about 0 MB of certificates and events are never pruned; at the present pace the volume lasts over 10 years"
             },
             {
               "name": "descriptors",
               "status": "healthy",
-              "detail": "64 of 20000 are open"
+              "detail": "66 of 20000 are open"
             },
             {
               "name": "certificate",
@@ -1056,17 +1103,17 @@ health:
             {
               "name": "voting",
               "status": "healthy",
-              "detail": "height 4, view 0"
+              "detail": "height 3, view 0"
             },
             {
               "name": "rounds",
               "status": "healthy",
-              "detail": "height 4 is at view 0"
+              "detail": "height 3 is at view 0"
             },
             {
               "name": "sync",
               "status": "healthy",
-              "detail": "settled height 3"
+              "detail": "settled height 2"
             },
             {
               "name": "settler",
@@ -1125,19 +1172,19 @@ listAsks:
         {
           "asks": [
             {
-              "id": "bafkreiehusdyt3u6nsghcmqccsekg3elxmmw74m36pwgm7vmli5pbaniyi",
+              "id": "bafkreid2dveh4mzvsoej5wbfmehgb446u6uze7eql3cgfs7lqep2gmslsy",
               "intent": {
                 "v": 1,
-                "network": "cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+                "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
                 "kind": "ask",
                 "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
                 "amount": "120000",
                 "item": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr/ticket-7",
                 "nonce": "4",
-                "created": 1799429774,
-                "expires": 1799430374,
-                "sig": "2sUgbAHJjsT8iZEcd5ho9SVSsVfrxvZEwdZdbJqo2bebHxZj7qa9H68eE1HsH9sPNf2pL6GiFWWXZ6h6cpoyCeMN"
+                "created": 1799442887,
+                "expires": 1799443487,
+                "sig": "4XXFyZ8XzPW6N2NMHgv1LexwwppKQJEW251Loo6J9SN9zo2pcCoEj6hjyrsA27gvzpuy6rJ8EE3dojPBGTYo1Lcs"
               }
             }
           ]
@@ -1155,12 +1202,12 @@ listCatalogues:
               "name": "Studio",
               "signed": {
                 "version": 1,
-                "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+                "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
                 "issuer": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "domain": "studio.example",
                 "index": "bafkreiadegq6wfldnk3nzg7gd6i6o67r265ntq2lr5zpld6w7tlmo47vsy",
-                "created": 1799429774,
-                "signature": "56SeTXvkF7C34YrLTeo5AAYPXA57PW9QHsrhC7uDsC7dqojPZfdohVFNv8eo9CdcNKrT2rNBc3LbAT5ameu1TQ9e"
+                "created": 1799442886,
+                "signature": "63XXtEb3NovSxKbR56J9zhvcecRhBinYAN2Xs8hymfoYTzSiwERXbBAigCG9nqZ8KLUdpcnDao9d5A76emMKX9zs"
               }
             }
           ]
@@ -1175,17 +1222,18 @@ listPeers:
         {
           "id": "12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69",
           "addresses": [
-            "/ip4/127.0.0.1/tcp/44851/p2p/12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69"
+            "/ip4/127.0.0.1/tcp/40093/p2p/12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69"
           ],
           "peers": [
             {
               "id": "12D3KooWH64Y22LAE4xnCLFDqBKwm3CX1GLF7ToSTDQibCPRGE87",
-              "address": "/ip4/127.0.0.1/tcp/37106",
+              "address": "/ip4/127.0.0.1/tcp/54608",
               "inbound": true,
               "agent": "paradox/test",
               "version": 1,
+              "latency_ms": 0.369,
               "score": 0,
-              "since": 1799429774,
+              "since": 1799442887,
               "versions": {
                 "min": 1,
                 "max": 1
@@ -1219,32 +1267,32 @@ listRounds:
           "rounds": [
             {
               "header": {
-                "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+                "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
                 "epoch": 0,
                 "height": 1,
                 "generation": 0,
-                "time": 1799429774,
+                "time": 1799442887,
                 "view": 0,
                 "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                "vrf_output": "0367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa",
-                "vrf_proof": "026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd94",
-                "previous": "1ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5",
-                "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
+                "vrf_output": "2be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc52",
+                "vrf_proof": "03880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c119746812",
+                "previous": "7ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df",
+                "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
                 "count": 1,
                 "bytes": 437,
-                "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
-                "state_digest": "82f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee180",
+                "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
+                "state_digest": "1c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c",
                 "cut_number": "7",
-                "cut_hash": "4dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f815",
+                "cut_hash": "f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f",
                 "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-                "digest": "3f42252a3ac311d97fd7820f549da3b44756efffdbfae96e27b916390a34de27"
+                "digest": "4ac0f8029047292db7dff0d902e2b82b79e977d1ba97b98c68fd7567f99d8006"
               },
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
                     "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                    "sig": "4MRgJh4FYwbNJiufVPLan1tqnpM276Q6jpR78r4cq1yUSYUpz2sAxXb7csuSxkLit4r6f83kvSs28X17pEX6Gkba"
+                    "sig": "awTQavBk8tjNEpxqDeWgKwiNEacMTEHErANVxrNJ22ME6necB67krB7DD5gW6HyD98dh1XeJBXH23TfbM9qYwMN"
                   }
                 ]
               },
@@ -1258,20 +1306,30 @@ listRounds:
                 },
                 "net": {
                   "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz": "250250"
-                }
+                },
+                "payments": 1,
+                "netted": [
+                  {
+                    "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
+                    "owed": "250250",
+                    "moved": "250250",
+                    "saved": "0",
+                    "percent": "0"
+                  }
+                ]
               },
               "settlement": {
                 "state": "settled",
                 "transactions": [
-                  "4Kt1m2TeRW6FyN9bQKS8jAmdQ3Ehn32Mn5xNgWTa5GvoTwFP3qvE2zzVv6zxZkXv4mL3d6hHnZHdVyUT1Mu7zbVY"
+                  "uuoU1FXGCV3PbzvNeGzovxGG5j7sMsLgaFo8pdXrS8y8KwcpAqP4B4KgHhh6nGm4C5sPefapyYcveJq5ENNmKc1"
                 ],
-                "slot": 103,
-                "time": 1799429774,
+                "slot": 155,
+                "time": 1799442887,
                 "chunks": 2,
                 "applied": 2,
-                "milliseconds": 25
+                "milliseconds": 56
               },
-              "decided": 1799429774
+              "decided": 1799442887
             }
           ]
         }
@@ -1287,19 +1345,19 @@ listVaultEvents:
             {
               "number": "5",
               "kind": "deposit",
-              "slot": 81,
-              "event": "025100000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0100000040420f0000000000",
+              "slot": 98,
+              "event": "026200000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0100000040420f0000000000",
               "transactions": [
-                "3PgvqdPd76Er2QhrjuxqwzJCAbrekMAHHf8EdrUKeqsC4DBbnxKeNGmZNdxzWvaaos631kWAD5GQwnhKLsoNG6uk"
+                "539QYo3mwWVVySTHbVuTT3ajkDkxwjrEDEJ9G1NhxKoL9Qp1vtrgmx6x6UajSLqxu3ZkS6Sad1tGv6kGUZWFR8kJ"
               ]
             },
             {
               "number": "6",
               "kind": "deposit",
-              "slot": 81,
-              "event": "025100000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0200000040420f0000000000",
+              "slot": 98,
+              "event": "026200000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0200000040420f0000000000",
               "transactions": [
-                "3PgvqdPd76Er2QhrjuxqwzJCAbrekMAHHf8EdrUKeqsC4DBbnxKeNGmZNdxzWvaaos631kWAD5GQwnhKLsoNG6uk"
+                "539QYo3mwWVVySTHbVuTT3ajkDkxwjrEDEJ9G1NhxKoL9Qp1vtrgmx6x6UajSLqxu3ZkS6Sad1tGv6kGUZWFR8kJ"
               ]
             }
           ],
@@ -1318,7 +1376,7 @@ listVoids:
               "height": 1,
               "generation": 0,
               "cause": "generation",
-              "time": 1799429774,
+              "time": 1799442887,
               "intents": 1
             }
           ]
@@ -1338,7 +1396,7 @@ nameSuccessor:
         POST /api/successor/statements
         Content-Type: application/cbor
 
-        (220 bytes, here in hex) a763736967584029cb09706ba617e47f25bbe1874d38b48358014435f4d2899b8664d3d4daf7a79e4dbef4ee6ddb2205d0a7362d13df0171ec54b2a4ea6f6510c39357e9bfa1016375726c782068747470733a2f2f6578616d706c652e6f72672f6e6574776f726b2e6a736f6e6466726f6d58205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c964686173685820dc7455d10ae9d2f1a52747204e01a0e4e3f58be35b90b0b43b5cbea95d12ad27646d6164651a6b411e8e646e616d65667365636f6e646573696e63651a6b411e8e
+        (220 bytes, here in hex) a7637369675840ec0a6f5d698a4af5cbf5b1005c70d92e951ce31a3eda590172293c7d2d3b13849e0e0951d90247a53a36e01c83f247dd050f5caead440841cb6c9e4e072508016375726c782068747470733a2f2f6578616d706c652e6f72672f6e6574776f726b2e6a736f6e6466726f6d58205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c964686173685820dc7455d10ae9d2f1a52747204e01a0e4e3f58be35b90b0b43b5cbea95d12ad27646d6164651a6b4151c7646e616d65667365636f6e646573696e63651a6b4151c7
     answer: |
         202 Accepted
         Content-Type: application/json
@@ -1366,14 +1424,14 @@ sendVaultTransaction:
         Content-Type: application/json
 
         {
-          "transaction": "AdvEvgGyEuFUYOiEW7us4A9gdMp8VSgj1v3oYaTwds8ATT/Im2xWGbdfYLnRvgfpFpC/TFj17DJUq5KMO42RcwABAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQdEoqBuyn5qsR7zcQ1v1o6uQLrek1ecFGvpqaZe6ITlMWzPPUlpwxI9UadLykhWPIdQJXe1U/oO2qd/pTDxKXd7dxuR8uMBxaVN1ySkOuGiI9FgJgu0RXVLlldOhrgfynyd1BAVn6fy6sT7p+Jme8XA4FiyUA4H5fb0/DF/xCzHegMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqWu3pbms7rJGrXhuhlWDiCUERh6WEZR/OVgkj1d6zOim8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G9MZQeOEUC7y73s9hwCXO0PqVY1jXxeUcZsmjwlPBPJGAIFAAUCwCcJAAYIAAIIAwQBCQcNAwEAAABAS0wAAAAAAA=="
+          "transaction": "AXKUXtcI0u1qbUoBaPw7+GsXwyanf6r1duqZrRIreIF7O/371JZ4f5iMnlf1F9GrxhUDVb0cZP97pmy1jYvp1wYBAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQcf8E1riSA6QB+g2jLrwofGuvp3X5ZiTGnH+EAikn+yWF6gTtE0ei7vWn2NE8FszrX1rcj1HAxU33oFef1WeuxDndQQFZ+n8urE+6fiZnvFwOBYslAOB+X29Pwxf8Qsx3rsBBKsqFU36seThfGbDSzFkK7+XpDJEROmREBc0iLsPgMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqcJNdAeB7RuXc89Wwk/QWIXGwG2sM6Prk1rQmhO8RnBB8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G8yUYnJBpyJ999W5uBKWnXqhECJymw93sz6eQ0MZgbqogIFAAUCwCcJAAYIAAQIAQMCCQcNAwEAAABAS0wAAAAAAA=="
         }
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "signature": "5Pr15CxUKNcU8vtnidiznkzyGvEK3fCbGUWw9dqPiwTVsfdTQJ33XuLsSnGmeBhL9GCorHK8wJVoNhkYSHm1hXsu",
+          "signature": "3HsJ35tfmvK2kSR5ki9XyMQzq4vyuZrc2hf1BT8B7CF72RwQKW8zrq6bJ4VPZ7HXQSKTAgUewpKEow2vADUGPTRo",
           "state": "unseen"
         }
 setHistory:
@@ -1416,8 +1474,8 @@ signIn:
 
         {
           "key": "J9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX",
-          "text": "127.0.0.1:42287 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:42287\nVersion: 1\nNonce: 22c1d2942ab86fabda351016ea504b944124d816ba6a0b4a\nIssued At: 2027-01-08T17:36:14Z\nExpiration Time: 2027-01-08T17:41:14Z",
-          "sig": "29q4RVQ6sP3nkG9ydXy3xdP3NjouV5x9L84BJ1xQ7d2sdg23ZUXpgjXHKgSGdYfbU2YAqMttA6cbv3kKkJpkTFvs"
+          "text": "127.0.0.1:46755 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:46755\nVersion: 1\nNonce: 1160c694a43f282a432dcdf21d31857c953f560c6ead8585\nIssued At: 2027-01-08T21:14:48Z\nExpiration Time: 2027-01-08T21:19:48Z",
+          "sig": "5wujPCaUeZCGyAajaqseLS2a1LuaobFKt2Bb5pkQgXNsWbTAnQbCB9fX5AtUDzWtr9ZW6wr2ynTGXoAs2qGzoRJt"
         }
     answer: |
         200 OK
@@ -1425,7 +1483,8 @@ signIn:
 
         {
           "token": "TOKEN",
-          "expires": 1799433374
+          "expires": 1799446488,
+          "log_level": "info"
         }
 signOut:
     request: |
@@ -1446,7 +1505,7 @@ streamEvents:
         Content-Type: text/event-stream
 
         event: wallet
-        data: {"wallet":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","state":"decided","height":3,"intents":[{"id":"bafkreigvwquiwz7536bwbrk5lvw6md2suvpcixrrmop3iibxjgllg2w72q","kind":"pay","direction":"in","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","symbol":"USDC","amount":"10000","fee":"10","counterparty":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"}]}
+        data: {"wallet":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","state":"decided","height":3,"intents":[{"id":"bafkreibbvb2yj4sbsjtmsedqlnfux37uc66ptqw6wh2bbavx5oye5btave","kind":"pay","direction":"in","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","symbol":"USDC","amount":"10000","fee":"10","counterparty":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"}]}
 submitIntents:
     request: |
         POST /api/intents
@@ -1454,7 +1513,7 @@ submitIntents:
 
         {
           "v": 1,
-          "network": "cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
+          "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
           "kind": "pay",
           "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -1462,10 +1521,10 @@ submitIntents:
           "amount": "250000",
           "fee": "250",
           "nonce": "1",
-          "created": 1799429774,
-          "expires": 1799430374,
+          "created": 1799442887,
+          "expires": 1799443487,
           "memo": "order 1042",
-          "sig": "3tMvZkjM9xwW14zd2iA8ZorGPWeyZm5ie2hodGxpbV8UDNTnxgpGxeyxrDQUR58chh8Vr4zQ34puVEyNA89kdkR3"
+          "sig": "2zhBvAEKDkV5UXwPLDkUotKECxPBALkEwXADKyMbYYfA9G3yAxQuJTWs2sQcKWWLMoGqH3VdQZW4cCocsAC98Pmz"
         }
     answer: |
         202 Accepted
@@ -1474,7 +1533,7 @@ submitIntents:
         {
           "results": [
             {
-              "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
+              "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
               "state": "pending"
             }
           ]
@@ -1483,20 +1542,20 @@ walletConfirmed:
     request: |
         POST /paradox
         webhook-id: confirmed-1-0-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT-1-1
-        webhook-timestamp: 1799429774
-        webhook-signature: v1,rrF5LmhCE46WZ4t7dvXGukf1siVs7sVd+IPr8RkTJpw=
+        webhook-timestamp: 1799442887
+        webhook-signature: v1,n/KhEbeU+XqLWt1YPjbXFvqpBhaRkNTBW1sCm5e0bJ8=
         Content-Type: application/json
 
         {
           "type": "wallet.confirmed",
-          "timestamp": "2027-01-08T17:36:14.067302706Z",
+          "timestamp": "2027-01-08T21:14:47.636693353Z",
           "data": {
             "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
             "state": "confirmed",
             "height": 1,
             "intents": [
               {
-                "id": "bafkreifoa75zey3ty4ojscjoqr3sb4vihcdafq4ftawu4vplcdlwvn3mri",
+                "id": "bafkreiemkyjfjljppgofrvcjhw3zqkjdrp7qcwfn774pvqeerlhq7cadge",
                 "kind": "pay",
                 "direction": "in",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -1514,20 +1573,20 @@ walletSettled:
     request: |
         POST /paradox
         webhook-id: settled-1-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT
-        webhook-timestamp: 1799429775
-        webhook-signature: v1,refn5BLG2qaSSRM0mr+OmrDcEkD+uHuKzlHS6I93NWk=
+        webhook-timestamp: 1799442888
+        webhook-signature: v1,8s1BVXfeOYcqhu+v9+P1+RkjjOyC+rb8Mx7Y09gu6T0=
         Content-Type: application/json
 
         {
           "type": "wallet.settled",
-          "timestamp": "2027-01-08T17:36:15.031075984Z",
+          "timestamp": "2027-01-08T21:14:48.101432465Z",
           "data": {
             "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
             "state": "settled",
             "height": 1,
             "intents": [
               {
-                "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
+                "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
                 "kind": "pay",
                 "direction": "in",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -1546,20 +1605,20 @@ walletVoided:
     request: |
         POST /paradox
         webhook-id: voided-1-0-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT-1-1
-        webhook-timestamp: 1799429774
-        webhook-signature: v1,RWUxR/jQs0IADrS0zZT+CXYBb9v1QWmMsNDb4+uAWFQ=
+        webhook-timestamp: 1799442887
+        webhook-signature: v1,cyFLrlg2fG4yIYOBAnaBzKObaXrraFTf5cM5oFNDguc=
         Content-Type: application/json
 
         {
           "type": "wallet.voided",
-          "timestamp": "2027-01-08T17:36:14.16842214Z",
+          "timestamp": "2027-01-08T21:14:47.739696062Z",
           "data": {
             "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
             "state": "voided",
             "height": 1,
             "intents": [
               {
-                "id": "bafkreifoa75zey3ty4ojscjoqr3sb4vihcdafq4ftawu4vplcdlwvn3mri",
+                "id": "bafkreiemkyjfjljppgofrvcjhw3zqkjdrp7qcwfn774pvqeerlhq7cadge",
                 "kind": "pay",
                 "direction": "in",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",

@@ -910,7 +910,7 @@ var HashMD = class {
     return this._cloneInto();
   }
 };
-function _primeRoots(out, fn, check) {
+function _primeRoots(out, fn, check2) {
   let h = 0;
   for (let p = 2, i = 0; i < out.length; p++) {
     let d = 2;
@@ -922,7 +922,7 @@ function _primeRoots(out, fn, check) {
       h = (h << 5) - h + w | 0;
     }
   }
-  if (h !== check)
+  if (h !== check2)
     throw new Error("invalid SHA2 constants");
   return out;
 }
@@ -2628,8 +2628,8 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
     return Fn.create(bytesToNumberLE(hash2));
   }
   function getPrivateScalar(key) {
-    const len = lengths.secretKey;
-    abytes3(key, lengths.secretKey, "secretKey");
+    const len = lengths2.secretKey;
+    abytes3(key, lengths2.secretKey, "secretKey");
     const hashed = abytes3(hash(key), 2 * len, "hashedSecretKey");
     const head = adjustScalarBytes2(hashed.slice(0, len));
     const prefix2 = hashed.slice(len, 2 * len);
@@ -2665,7 +2665,7 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
     if (!Fn.isValid(s))
       throw new Error("sign failed: invalid s");
     const rs = concatBytes3(R, Fn.toBytes(s));
-    return abytes3(rs, lengths.signature, "result");
+    return abytes3(rs, lengths2.signature, "result");
   }
   const verifyOpts = {
     zip215: _getOwnOption(opts, "zip215")
@@ -2675,10 +2675,10 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
     const context = _getOwnOption(options, "context");
     const zip215Option = _getOwnOption(options, "zip215");
     const zip215 = zip215Option === void 0 ? !!verifyOpts.zip215 : zip215Option;
-    const len = lengths.signature;
+    const len = lengths2.signature;
     sig = copyBytes(abytes3(sig, len, "signature"));
     msg = abytes3(msg, void 0, "message");
-    publicKey = copyBytes(abytes3(publicKey, lengths.publicKey, "publicKey"));
+    publicKey = copyBytes(abytes3(publicKey, lengths2.publicKey, "publicKey"));
     if (zip215 !== void 0)
       abool2(zip215, "zip215");
     domain(Uint8Array.of(), context === void 0 ? Uint8Array.of() : abytes3(context, void 0, "context"), !!prehash);
@@ -2702,18 +2702,18 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
     return RkA.subtract(SB).clearCofactor().is0();
   }
   const _size = Fp2.BYTES;
-  const lengths = {
+  const lengths2 = {
     secretKey: _size,
     publicKey: _size,
     signature: 2 * _size,
     seed: _size
   };
   function randomSecretKey(seed) {
-    seed = seed === void 0 ? randomBytes3(lengths.seed) : seed;
-    return abytes3(seed, lengths.seed, "seed");
+    seed = seed === void 0 ? randomBytes3(lengths2.seed) : seed;
+    return abytes3(seed, lengths2.seed, "seed");
   }
   function isValidSecretKey(key) {
-    return isBytes3(key) && key.length === lengths.secretKey;
+    return isBytes3(key) && key.length === lengths2.secretKey;
   }
   function isValidPublicKey(key, zip215) {
     if (zip215 !== void 0)
@@ -2741,7 +2741,7 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
       return toMontgomerySecret2(secretKey);
     }
   };
-  Object.freeze(lengths);
+  Object.freeze(lengths2);
   Object.freeze(utils);
   return Object.freeze({
     keygen: createKeygen(randomSecretKey, getPublicKey),
@@ -2750,7 +2750,7 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
     verify,
     utils,
     Point,
-    lengths
+    lengths: lengths2
   });
 }
 
@@ -2842,7 +2842,7 @@ function isPlainPoint(point) {
   return y > 1n && y < field - 1n && !ofOrder8.includes(encodeHex(bytes));
 }
 var isPlain = (key, signature) => signature.length === 64 && isPlainPoint(key) && isPlainPoint(signature) && readLittleEndian(signature, 32, 32) < order;
-var checkCrafted = (check) => check(decodeHex("cdb267ce40c5cd45306fa5d2f29731459387dbf9eb933b7bd5aed9a765b88d4d"), decodeHex("e47d62c63f830dc7a6851a0b1f33ae4bb2f507fb6cffec4011eaccd55b53f56c"), decodeHex("160a1cb0dc9c0258cd0a7d23e94d8fa878bcb1925f2c64246b2dee1796bed5125ec6bc982a269b723e0668e540911a9a6a58921d6925e434ab10aa7940551a09"));
+var checkCrafted = (check2) => check2(decodeHex("cdb267ce40c5cd45306fa5d2f29731459387dbf9eb933b7bd5aed9a765b88d4d"), decodeHex("e47d62c63f830dc7a6851a0b1f33ae4bb2f507fb6cffec4011eaccd55b53f56c"), decodeHex("160a1cb0dc9c0258cd0a7d23e94d8fa878bcb1925f2c64246b2dee1796bed5125ec6bc982a269b723e0668e540911a9a6a58921d6925e434ab10aa7940551a09"));
 function nodeCrypto() {
   const { process: process2 } = globalThis;
   return process2?.getBuiltinModule?.("node:crypto");
@@ -3129,6 +3129,7 @@ function decodeUtf8(bytes) {
 }
 
 // packages/core/dist/networkfile.js
+var newestVersion = 4;
 var paramBounds = {
   min_intents: [1, 1e5],
   max_intents: [1, 1e5],
@@ -3152,6 +3153,7 @@ var wireFields = [
   "ask",
   "fee",
   "sig",
+  "ends",
   "from",
   "item",
   "kind",
@@ -3159,12 +3161,15 @@ var wireFields = [
   "mint",
   "nonce",
   "amount",
+  "payees",
+  "period",
   "signer",
   "actions",
   "created",
   "expires",
   "network",
   "quantity",
+  "replaces",
   "max_volume"
 ];
 var textFields = [
@@ -3180,12 +3185,17 @@ var textFields = [
   "quantity",
   "ask",
   "max_volume",
+  "period",
+  "payees",
+  "ends",
+  "replaces",
   "actions",
   "nonce",
   "created",
   "expires",
   "memo"
 ];
+var standingFields = ["ends", "payees", "period", "replaces"];
 var maxInteger = (1n << 63n) - 1n;
 function refused(code, field2, detail) {
   return new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code, field: field2, detail });
@@ -3199,7 +3209,7 @@ var kinds = {
   ask: { must: ["mint", "amount", "item"], may: ["to", "quantity", "memo"] },
   buy: { must: ["mint", "amount", "ask"], may: ["signer", "fee"] },
   cancel: { must: [], may: ["signer"] },
-  session: { must: ["to", "mint", "max_volume", "actions"], may: [] },
+  session: { must: ["to", "mint", "max_volume", "actions"], may: standingFields },
   revoke: { must: ["to"], may: [] },
   issue: { must: ["to", "item"], may: [] }
 };
@@ -3229,6 +3239,10 @@ function presentFields(i) {
   put("actions", i.actions?.length ? i.actions : void 0);
   put("quantity", i.quantity);
   put("max_volume", i.maxVolume);
+  put("ends", i.ends);
+  put("period", i.period);
+  put("payees", i.payees?.length ? i.payees : void 0);
+  put("replaces", i.replaces);
   if (i.kind === "ask" && isFungible(i.item)) {
     have.add("quantity");
   }
@@ -3373,8 +3387,7 @@ function readRecord(what, bytes, longest, read) {
 }
 
 // packages/core/dist/amendment.js
-var numbers = ["version", ...amendedLimits];
-var newestVersion = 3;
+var numbers = ["version", "notice", ...amendedLimits];
 function mintFields({ mint, symbol, decimals, token2022, accepts }) {
   return { mint: keyBytes(mint), symbol, decimals, token_2022: token2022 && 1, accepts };
 }
@@ -3385,7 +3398,7 @@ function isLaterAmendment(value) {
   if (!(value instanceof Map)) {
     return false;
   }
-  const known = ["mint", ...numbers];
+  const known = ["mint", "fee_bps", ...numbers];
   return [...value.keys()].some((key) => !known.includes(key)) || Number(value.get("version")) > newestVersion;
 }
 function decodeAmendment(value) {
@@ -3395,11 +3408,12 @@ function decodeAmendment(value) {
   const r = new RecordReader(value);
   const present = numbers.filter((name) => value.has(name));
   const mint = r.optional("mint");
-  if (mint === void 0 && present.length === 0) {
+  const hasFee = value.has("fee_bps");
+  if (mint === void 0 && !hasFee && present.length === 0) {
     throw new CborFault("the amendment changes nothing");
   }
   const raised = Object.fromEntries(present.map((name) => [name, Number(r.positive(name))]));
-  return { ...raised, ...mint !== void 0 && { mint: decodeMint(r.nested("mint", mint)) } };
+  return { ...raised, ...hasFee && { fee_bps: r.uint("fee_bps", 1e4) }, ...mint !== void 0 && { mint: decodeMint(r.nested("mint", mint)) } };
 }
 function decodeMint(r) {
   const mint = keyFromBytes(r.bytes("mint", 32));
@@ -3495,7 +3509,7 @@ var JsonReader = class {
     if (depth === 0) {
       throw this.fault("it is nested too deep");
     }
-    if (++this.values > mostValues) {
+    if (this.values++ > mostValues) {
       throw this.fault("there are too many values");
     }
     this.space();
@@ -3624,7 +3638,31 @@ function jsonText(source) {
 }
 function mayBeJson(bytes) {
   const cborMap = 162;
-  return !bytes.subarray(1, 4).includes(cborMap) && bytes.subarray(0, 4096).includes("{".charCodeAt(0));
+  return !bytes.subarray(1, 3).includes(cborMap) && bytes.includes("{".charCodeAt(0));
+}
+
+// packages/core/dist/intent/fee.js
+var highestRate = (founders) => founders > 100n ? founders : 100n;
+var feeAt = (bps, amount) => amount * bps / 10000n;
+var feeOf = (network, amount) => feeAt(network.feeBps, amount);
+var ratesOf = (network) => network.rates ?? [{ bps: network.feeBps }];
+function fittingRates(network, { amount = 0n, fee = 0n, expires }) {
+  return ratesOf(network).filter(({ bps }) => feeAt(bps, amount) === fee).map(({ bps, ends: ends2 = expires }) => ({ bps, valid: ends2 >= expires })).sort((a, b) => Number(b.valid) - Number(a.valid));
+}
+function withFee(intent, fee) {
+  const changed = { ...intent };
+  delete changed.fee;
+  return fee ? { ...changed, fee } : changed;
+}
+function checkFee(network, i) {
+  const [rate] = fittingRates(network, i);
+  const due = feeOf(network, i.amount);
+  if (rate === void 0) {
+    throw refused("bad_fee", "fee", due === 0n ? "none is due; leave it out" : `must be exactly ${due}`);
+  }
+  if (!rate.valid) {
+    throw refused("fee_raised", "fee", `must be ${due}, because the network has raised it; get the new file with \`paradox network update\``);
+  }
 }
 
 // packages/core/dist/network.js
@@ -3633,6 +3671,8 @@ var maxMembers = 21;
 var maxMints = 64;
 var maxAmendments = 255;
 var maxAmendmentBytes = 340;
+var longestLife = 90 * 24 * 3600;
+var noticeMargin = 60;
 var maxTime = 253402300799;
 var refetch = "fetch the file again from a node";
 function invalid(field2, problem2, remedy) {
@@ -3724,8 +3764,8 @@ function readFile(s) {
     }
   }
   const version = s.integer("version", 1, Number.MAX_SAFE_INTEGER);
-  if (version !== 2 && version !== 3) {
-    throw invalid("version", `is ${version}`, "this release reads versions 2 and 3; use the release that made the file");
+  if (version !== 2 && version !== 3 && version !== newestVersion) {
+    throw invalid("version", `is ${version}`, "this release reads versions 2 to 4; use the release that made the file");
   }
   const file = {
     version,
@@ -3774,8 +3814,7 @@ function readSignatures(list2) {
   });
 }
 function readMaxAge(s) {
-  const longest = 90 * 24 * 3600;
-  const age = { default: s.integer("default", 1, longest), ask: s.integer("ask", 1, longest), session: s.integer("session", 1, longest) };
+  const age = { default: s.integer("default", 1, longestLife), ask: s.integer("ask", 1, longestLife), session: s.integer("session", 1, longestLife) };
   s.end();
   return age;
 }
@@ -3849,7 +3888,7 @@ function readMints(list2) {
 function adopt(file, value, k) {
   const at = `amendments[${k}]`;
   const s = new Section(value, at);
-  const { amendments = [], founding = { version: file.version, mints: file.mints, params: file.params } } = file;
+  const { amendments = [], founding = { version: file.version, mints: file.mints, params: file.params, feeBps: file.feeBps } } = file;
   const last = amendments.at(-1) ?? { height: 0, time: file.time };
   const height = s.integer("height", last.height + 1, Number.MAX_SAFE_INTEGER);
   const time = s.integer("time", last.time, maxTime);
@@ -3862,10 +3901,11 @@ function adopt(file, value, k) {
   };
   const bounds = { ...paramBounds, settler_bps: [0, 1e4] };
   const limits = Object.fromEntries(amendedLimits.flatMap((p) => raised(p, file.params[p] ?? 0, bounds[p][1])));
-  const version = Object.fromEntries(raised("version", file.version, 3));
+  const version = Object.fromEntries(raised("version", file.version, newestVersion));
   const added = s.has("mint") ? withMint(file.mints, new Section(s.take("mint"), s.name("mint"))) : void 0;
+  const fee = readFee(s, file, founding.feeBps);
   s.end();
-  const amendment = { ...version, ...limits, ...added && { mint: added.at(-1) } };
+  const amendment = { ...version, ...limits, ...fee, ...added && { mint: added.at(-1) } };
   const mints = added ?? file.mints;
   if (Object.keys(amendment).length === 0) {
     throw invalid(at, "changes nothing", refetch);
@@ -3874,7 +3914,29 @@ function adopt(file, value, k) {
     throw invalid(at, `exceeds ${maxMints} mints or ${maxAmendmentBytes} bytes`, refetch);
   }
   const params = { ...file.params, ...limits };
-  return { ...file, ...version, mints, params, founding, amendments: [...amendments, { height, time, ...amendment }] };
+  return { ...file, ...version, feeBps: fee.fee_bps ?? file.feeBps, mints, params, founding, amendments: [...amendments, { height, time, ...amendment }] };
+}
+function readFee(s, file, founders) {
+  const bps = s.has("fee_bps") ? s.integer("fee_bps", 0, Number(highestRate(BigInt(founders)))) : void 0;
+  if (bps === file.feeBps) {
+    throw invalid(s.name("fee_bps"), `is ${bps}, which the network has already`, refetch);
+  }
+  if (bps === void 0 || bps < file.feeBps) {
+    s.integer("notice", 0, 0);
+    return bps === void 0 ? {} : { fee_bps: bps };
+  }
+  const least = file.withdrawDelay + file.maxAge.default + noticeMargin;
+  return { fee_bps: bps, notice: s.integer("notice", least, least + longestLife) };
+}
+function ratesIn({ founding, amendments = [], feeBps }) {
+  let rates = [{ bps: BigInt(founding?.feeBps ?? feeBps) }];
+  for (const { fee_bps: next, time, notice = 0 } of amendments) {
+    if (next !== void 0) {
+      const earlier = rates.map(({ bps, ends: ends2 = BigInt(time + notice) }) => bps >= next ? { bps } : { bps, ends: ends2 });
+      rates = [...earlier, { bps: BigInt(next) }];
+    }
+  }
+  return rates;
 }
 function readParams(s) {
   const params = Object.fromEntries(Object.entries(paramBounds).map(([name, [least, most]]) => [name, s.integer(name, least, most)]));
@@ -3920,7 +3982,7 @@ function quorumThreshold(members) {
   return Math.floor(2 * totalWeight(members) / 3);
 }
 function networkRest(file) {
-  const { version, mints, params } = file.founding ?? file;
+  const { version, mints, params, feeBps } = file.founding ?? file;
   return encodeCbor({
     v: version,
     name: file.name,
@@ -3928,7 +3990,7 @@ function networkRest(file) {
     mints: mints.map(mintFields),
     params,
     cluster: keyBytes(file.cluster),
-    fee_bps: file.feeBps,
+    fee_bps: feeBps,
     max_age: file.maxAge,
     members: file.members.map((m) => ({ vrf: decodeHex(m.vrf), name: m.name })),
     code_hash: keyBytes(file.codeHash)
@@ -3938,15 +4000,106 @@ function networkHash(file) {
   return hashFromBytes(sha256(concatBytes(utf8Bytes("paradox/network/2"), keyBytes(file.programId), Uint8Array.of(file.members.length), ...file.members.flatMap((m) => [keyBytes(m.key), littleEndian(m.weight, 2)]), littleEndian(quorumThreshold(file.members), 4), littleEndian(file.withdrawDelay, 8), littleEndian(file.dropTime, 8), littleEndian(file.gap, 4), keyBytes(file.feeOwner), sha256(networkRest(file)))));
 }
 function networkOf(file) {
+  const rates = ratesIn(file);
   return {
     name: file.name,
     hash: networkHash(file),
     mints: file.mints,
     feeBps: BigInt(file.feeBps),
+    ...rates.length > 1 && { rates },
     maxAge: { default: BigInt(file.maxAge.default), ask: BigInt(file.maxAge.ask), session: BigInt(file.maxAge.session) },
     // A payment should outlast the delays after which the vault can void its confirmation.
     ...file.params.slice_ms !== void 0 && { lifetime: Math.min(Math.max(file.dropTime, file.withdrawDelay) + 1800, file.maxAge.default) }
   };
+}
+
+// packages/core/dist/intent/periods.js
+var periods = ["minute", "hour", "day", "week", "month"];
+var maxStandingLife = 366 * 86400;
+var lengths = { minute: 60, hour: 3600, day: 86400, week: 604800 };
+function boundary(period, start, index) {
+  if (period !== "month") {
+    return start + index * lengths[period];
+  }
+  const first = new Date(start * 1e3);
+  const year = first.getUTCFullYear();
+  const month = first.getUTCMonth() + index;
+  const lastDay = Date.UTC(year, month + 1, 0);
+  return Math.min(Date.UTC(year, month, first.getUTCDate()), lastDay) / 1e3 + start % lengths.day;
+}
+function monthOf(time) {
+  const date = new Date(time * 1e3);
+  return date.getUTCFullYear() * 12 + date.getUTCMonth();
+}
+function periodAt(period, start, time) {
+  const now = Math.max(time, start);
+  const guess = period === "month" ? monthOf(now) - monthOf(start) : Math.floor((now - start) / lengths[period]);
+  const index = boundary(period, start, guess) > now ? guess - 1 : guess;
+  return { index, start: boundary(period, start, index), end: boundary(period, start, index + 1) };
+}
+
+// packages/core/dist/intent/standing.js
+var maxPayees = 8;
+var lastDate = 253402300799n;
+function sortPayees(keys) {
+  const hex3 = (key) => encodeHex(keyBytes(key));
+  return [...new Set(keys)].sort((a, b) => hex3(a) < hex3(b) ? -1 : 1);
+}
+function checkStanding({ ends: ends2, period, payees: payees2, replaces, actions: actions2 = [], nonce, expires }) {
+  if (ends2 === void 0) {
+    if (period !== void 0 || payees2 !== void 0 || replaces !== void 0) {
+      throw malformed("ends", "is missing; a session with period, payees or replaces must have it");
+    }
+    return;
+  }
+  if (ends2 < expires || ends2 > lastDate) {
+    throw malformed("ends", "must be from expires to the year 9999, in unix seconds");
+  }
+  if (period !== void 0 && !periods.includes(period)) {
+    throw malformed("period", "must be minute, hour, day, week or month");
+  }
+  if (replaces !== void 0 && (replaces < 1n || replaces > maxInteger || replaces === nonce)) {
+    throw malformed("replaces", "must be the nonce of another session");
+  }
+  if (actions2.includes("cancel")) {
+    throw malformed("actions", "has cancel, which a standing session always permits; leave it out");
+  }
+  if (payees2 === void 0) {
+    return;
+  }
+  if (actions2.includes("buy")) {
+    throw malformed("actions", "has buy, which pays any seller; a session with payees can only pay");
+  }
+  if (payees2.length < 1 || payees2.length > maxPayees) {
+    throw malformed("payees", `must be 1 to ${maxPayees} keys`);
+  }
+  if (sortPayees(payees2).join() !== payees2.join()) {
+    throw malformed("payees", "must be sorted as bytes, each once");
+  }
+}
+var dateOf = (time) => `(${new Date(Number(time) * 1e3).toISOString().slice(0, 16).replace("T", " ")} UTC)`;
+function standingLines(i, field2, line, limit) {
+  const each = i.period === void 0 ? "in all" : `each ${i.period}`;
+  const whom = i.payees === void 0 ? "anyone" : "only the payees below";
+  switch (field2) {
+    case "kind":
+      return [line, `summary: the key in "to" may spend up to ${limit} ${each} from your wallet without asking you again, and can pay ${whom}`];
+    case "max_volume":
+      return [`${line} ${each}, fees included`, ...(i.payees ?? ["anyone"]).map((payee) => `payee: ${payee}`)];
+    case "period":
+    case "payees":
+      return [];
+    case "ends":
+      return [`${line} ${dateOf(i.ends)}, or when you revoke the key`];
+    case "replaces":
+      return [`${line}, your earlier terms for this key; what it has spent still counts`];
+    case "created":
+      return [`${line} ${dateOf(i.created)}`];
+    case "expires":
+      return [`${line} ${dateOf(i.expires)}, the deadline to submit this approval`];
+    default:
+      return [line];
+  }
 }
 
 // packages/core/dist/intent/check.js
@@ -3991,6 +4144,7 @@ function checkShape(i) {
   if (i.expires <= i.created || i.expires > maxInteger) {
     throw malformed("expires", "must be after created, at most 2^63-1");
   }
+  checkStanding(i);
   checkMemo(i.memo);
 }
 function checkTypes(i) {
@@ -4000,6 +4154,9 @@ function checkTypes(i) {
       throw malformed(field2, "must be base58 of 32 bytes");
     }
   }
+  if (i.payees !== void 0 && !(Array.isArray(i.payees) && i.payees.every(isKey))) {
+    throw malformed("payees", "must be a list of keys");
+  }
   const numbers2 = [
     ["amount", i.amount ?? 0n],
     ["fee", i.fee ?? 0n],
@@ -4007,7 +4164,9 @@ function checkTypes(i) {
     ["max_volume", i.maxVolume ?? 0n],
     ["nonce", i.nonce],
     ["created", i.created],
-    ["expires", i.expires]
+    ["expires", i.expires],
+    ["ends", i.ends ?? 0n],
+    ["replaces", i.replaces ?? 0n]
   ];
   for (const [field2, value] of numbers2) {
     if (typeof value !== "bigint") {
@@ -4075,26 +4234,31 @@ function intentMints(network, i) {
   const unit = i.kind === "ask" && isFungible(i.item) ? known(i.item, "item") : void 0;
   return { mint, unit };
 }
-function feeOf(network, amount) {
-  return amount * network.feeBps / 10000n;
-}
 function checkIntent(network, intent) {
-  const i = intent;
+  check(network, intent, true);
+}
+function checkIntentAtAnyRate(network, intent) {
+  check(network, intent, false);
+}
+function check(network, i, checksRate) {
   checkShape(i);
   intentMints(network, i);
-  const age = i.kind === "ask" ? network.maxAge.ask : i.kind === "session" ? network.maxAge.session : network.maxAge.default;
+  const age = i.kind === "ask" ? network.maxAge.ask : i.kind === "session" && i.ends === void 0 ? network.maxAge.session : network.maxAge.default;
   if (i.expires - i.created > age) {
     throw refused("too_long_lived", "expires", `must be at most ${age} s after created`);
+  }
+  if (i.ends !== void 0 && i.ends - i.created > maxStandingLife) {
+    throw refused("too_long_lived", "ends", "must be at most 366 days after created");
   }
   if ((i.kind === "pay" || i.kind === "ask") && i.to === i.from) {
     throw refused("self_trade", "to", "is the wallet itself");
   }
-  checkAmounts(network, i);
+  checkAmounts(network, i, checksRate);
   if (i.kind === "issue" && splitItem(i.item).issuer !== i.from) {
     throw refused("not_the_owner", "item", "must begin with from: an issuer creates items in its own namespace only");
   }
 }
-function checkAmounts(network, i) {
+function checkAmounts(network, i, checksRate) {
   const have = presentFields(i);
   const amounts = [["amount", i.amount ?? 0n], ["quantity", i.quantity ?? 0n], ["max_volume", i.maxVolume ?? 0n]];
   for (const [field2, value] of amounts) {
@@ -4105,9 +4269,10 @@ function checkAmounts(network, i) {
   if (i.kind !== "pay" && i.kind !== "buy") {
     return;
   }
-  const due = feeOf(network, i.amount);
-  if ((i.fee ?? 0n) !== due) {
-    throw refused("bad_fee", "fee", due === 0n ? "none is due; leave it out" : `must be exactly ${due}`);
+  if (checksRate) {
+    checkFee(network, i);
+  } else if ((i.fee ?? 0n) < 0n || (i.fee ?? 0n) > i.amount) {
+    throw refused("bad_fee", "fee", "must be at most the amount");
   }
 }
 
@@ -4127,9 +4292,11 @@ function intentText(network, intent) {
   const { mint, unit } = intentMints(network, i);
   const have = presentFields(i);
   const lines = [firstLine];
+  const limit = i.ends === void 0 ? void 0 : `${formatDecimal(i.maxVolume ?? 0n, mint.decimals)} ${mint.symbol}`;
   for (const field2 of textFields) {
     if (have.has(field2)) {
-      lines.push(`${field2}: ${valueOf(network, i, field2, mint, unit)}`);
+      const line = `${field2}: ${valueOf(network, i, field2, mint, unit)}`;
+      lines.push(...limit === void 0 ? [line] : standingLines(i, field2, line, limit));
     }
   }
   return lines.join("\n");
@@ -4146,7 +4313,8 @@ function valueOf(network, i, field2, mint, unit) {
     case "quantity":
       return formatAmount(i.quantity ?? 0n, unit);
     case "actions":
-      return i.actions.join(" ");
+    case "payees":
+      return i[field2].join(" ");
     default:
       return `${i[field2]}`;
   }
@@ -4167,14 +4335,19 @@ function parseIntentText(network, text3) {
     throw wrong3(1, `"${firstLine}" is wanted`);
   }
   const found = /* @__PURE__ */ new Map();
+  const payees2 = [];
   for (let k = 1; k < lines.length; k++) {
     const [, name = "", value = ""] = /^([a-z_]+): (.+)$/.exec(lines[k]) ?? [];
-    if (!textFields.includes(name) || found.has(name)) {
+    if (name === "payee") {
+      payees2.push(...value === "anyone" ? [] : [value]);
+      continue;
+    }
+    if (name !== "summary" && !textFields.includes(name) || found.has(name)) {
       throw wrong3(k + 1, "a field that intents have, once, and its value are wanted");
     }
     found.set(name, value);
   }
-  const intent = fromLines(found);
+  const intent = fromLines(found, payees2);
   const again = intentText(network, intent).split("\n");
   const at = Array.from({ length: Math.max(lines.length, again.length) }, (_, k) => k).find((k) => lines[k] !== again[k]);
   if (at !== void 0) {
@@ -4182,9 +4355,9 @@ function parseIntentText(network, text3) {
   }
   return intent;
 }
-function fromLines(found) {
+function fromLines(found, payees2) {
   const number = (name) => {
-    const digits = /^(0|[1-9][0-9]{0,19})(?: \(.*\))?$/.exec(found.get(name) ?? "")?.[1];
+    const digits = /^(0|[1-9][0-9]{0,19})(?:[ ,]|$)/.exec(found.get(name) ?? "")?.[1];
     return digits === void 0 ? void 0 : BigInt(digits);
   };
   const fields = {
@@ -4201,6 +4374,10 @@ function fromLines(found) {
     ask: found.get("ask"),
     maxVolume: number("max_volume"),
     actions: found.get("actions")?.split(" "),
+    ends: number("ends"),
+    period: / each (\w+),/.exec(found.get("max_volume") ?? "")?.[1],
+    payees: payees2.length === 0 ? void 0 : payees2,
+    replaces: number("replaces"),
     nonce: number("nonce") ?? 0n,
     created: number("created") ?? 0n,
     expires: number("expires") ?? 0n,
@@ -4247,8 +4424,8 @@ function parseAmount(amount, mint) {
 var shortLife = 30 * 60;
 var askLife = 24 * 3600;
 var sessionLife = 7 * 24 * 3600;
-function lifetimeOf(network, kind, wanted) {
-  const [usual, longest] = kind === "ask" ? [askLife, Number(network.maxAge.ask)] : kind === "session" ? [sessionLife, Number(network.maxAge.session)] : [network.lifetime ?? shortLife, Number(network.maxAge.default)];
+function lifetimeOf(network, kind, wanted, isStanding) {
+  const [usual, longest] = kind === "ask" ? [askLife, Number(network.maxAge.ask)] : kind === "session" && !isStanding ? [sessionLife, Number(network.maxAge.session)] : [network.lifetime ?? shortLife, Number(network.maxAge.default)];
   const seconds4 = wanted ?? Math.min(usual, longest);
   if (!Number.isInteger(seconds4) || seconds4 < 1 || seconds4 > longest) {
     throw new ParadoxError(PARADOX_ERROR__INTENT__INVALID_LIFETIME, { kind, seconds: seconds4, longest });
@@ -4262,7 +4439,7 @@ function finish(network, frame, wish) {
     from: parseKey(frame.from),
     nonce: frame.nonce,
     created: frame.created,
-    expires: frame.created + lifetimeOf(network, wish.kind, frame.lifetime)
+    expires: frame.created + lifetimeOf(network, wish.kind, frame.lifetime, wish.ends !== void 0)
   });
   checkIntent(network, intent);
   return intent;
@@ -4319,6 +4496,10 @@ function createCancelIntent(network, input) {
   return finish(network, input, { kind: "cancel", signer: signerField(input.from, input.signer) });
 }
 function createSessionIntent(network, input) {
+  const term = standingFields.find((name) => input[name] !== void 0);
+  if (term !== void 0) {
+    throw malformed(term, "is a term of a standing session, and this one would not have it; use setBudget");
+  }
   const mint = mintOf(network, input.mint);
   return finish(network, input, {
     kind: "session",
@@ -4328,6 +4509,27 @@ function createSessionIntent(network, input) {
     actions: [...new Set(input.actions)].sort()
   });
 }
+function createBudgetIntent(network, input) {
+  const { payees: payees2, period, ends: ends2, replaces } = input;
+  if (payees2 !== "anyone" && !Array.isArray(payees2)) {
+    throw malformed("payees", "must be a list of 1 to 8 wallets, or 'anyone'");
+  }
+  if (ends2 === void 0) {
+    throw malformed("ends", "is missing; a standing session must have it");
+  }
+  const mint = mintOf(network, input.mint);
+  return finish(network, input, {
+    kind: "session",
+    to: parseKey(input.key),
+    mint: mint.mint,
+    maxVolume: parseAmount(input.maxVolume, mint),
+    actions: [...new Set(input.actions)].filter((action) => action !== "cancel").sort(),
+    payees: payees2 === "anyone" ? void 0 : sortPayees(payees2.map((payee) => parseKey(payee))),
+    period,
+    ends: ends2,
+    replaces
+  });
+}
 function createRevokeIntent(network, input) {
   return finish(network, input, { kind: "revoke", to: parseKey(input.key) });
 }
@@ -4335,8 +4537,19 @@ function createIssueIntent(network, input) {
   return finish(network, input, { kind: "issue", to: parseKey(input.to ?? input.from), item: itemOf(input.from, input.item) });
 }
 
+// packages/core/dist/intent/form.js
+var preamble = Uint8Array.from([255, ...Array.from("solana offchain", (c) => c.charCodeAt(0)), 1, 1]);
+function messageToSign(key, text3, form) {
+  return form === "offchain" ? concatBytes(preamble, keyBytes(key), text3) : text3;
+}
+var newestIntentVersion = 5;
+function versionOf({ form, ends: ends2 }) {
+  const [plain, offchain] = ends2 === void 0 ? [1, 3] : [4, 5];
+  return form === "offchain" ? offchain : plain;
+}
+
 // packages/core/dist/intent/draft.js
-var numberFields = { amount: "amount", quantity: "quantity", max_volume: "maxVolume", fee: "fee", nonce: "nonce" };
+var numberFields = { amount: "amount", quantity: "quantity", max_volume: "maxVolume", fee: "fee", nonce: "nonce", replaces: "replaces" };
 var numberCodes = { amount: "bad_amount", quantity: "bad_amount", max_volume: "bad_amount", fee: "bad_fee", nonce: "bad_encoding" };
 var Draft = class {
   have = /* @__PURE__ */ new Set();
@@ -4353,6 +4566,10 @@ var Draft = class {
   ask;
   maxVolume;
   actions;
+  ends;
+  period;
+  payees;
+  replaces;
   nonce = 0n;
   created = 0n;
   expires = 0n;
@@ -4361,12 +4578,15 @@ var Draft = class {
   form;
   // A number that no field can hold; it counts only when the rest is well-formed.
   late;
+  // JSON can leave it out.
+  v;
   /** Reads the wire version, which determines the bytes that the signature covers. */
   version(text3) {
-    if (text3 !== "1" && text3 !== "3") {
-      throw malformed("v", "must be the number 1 or 3");
+    if (!["1", "3", "4", "5"].includes(text3)) {
+      throw malformed("v", "must be the number 1, 3, 4 or 5");
     }
-    if (text3 === "3") {
+    this.v = Number(text3);
+    if (text3 === "3" || text3 === "5") {
       this.form = "offchain";
     }
   }
@@ -4386,26 +4606,24 @@ var Draft = class {
     if (this.have.has("actions") && this.actions?.length === 0) {
       throw malformed("actions", "is empty; a session may do at least one of buy, cancel, pay");
     }
+    const empty = standingFields.find((field2) => this.have.has(field2) && !presentFields(this).has(field2));
+    if (empty !== void 0) {
+      throw malformed(empty, "is empty or zero; leave it out");
+    }
     checkShape(this);
+    if (this.v !== void 0 && this.v !== versionOf(this)) {
+      throw malformed("v", "must be 4 or 5 in a session with ends, and otherwise 1 or 3");
+    }
     if (this.late !== void 0) {
       throw this.late;
     }
     if (this.have.has("fee") && this.fee === 0n) {
       throw refused("bad_fee", "fee", "is zero; leave it out");
     }
-    const { have, late, sig, ...fields } = this;
+    const { have, late, v, sig, ...fields } = this;
     return { ...compact(fields), sig };
   }
 };
-
-// packages/core/dist/intent/form.js
-var preamble = Uint8Array.from([255, ...Array.from("solana offchain", (c) => c.charCodeAt(0)), 1, 1]);
-function messageToSign(key, text3, form) {
-  return form === "offchain" ? concatBytes(preamble, keyBytes(key), text3) : text3;
-}
-function versionOf(form) {
-  return form === "offchain" ? 3 : 1;
-}
 
 // packages/core/dist/intent/wire.js
 var maxIntentBytes = 1024;
@@ -4422,7 +4640,7 @@ function encodeIntent(signed) {
 function wireValue(i, field2, signed) {
   switch (field2) {
     case "v":
-      return versionOf(signed.form);
+      return versionOf(signed);
     case "sig":
       return signatureBytes(signed.sig);
     case "ask":
@@ -4433,6 +4651,8 @@ function wireValue(i, field2, signed) {
     case "mint":
     case "network":
       return keyBytes(i[field2]);
+    case "payees":
+      return i.payees.map(keyBytes);
     case "max_volume":
       return i.maxVolume ?? 0n;
     case "amount":
@@ -4530,7 +4750,14 @@ function readField(reader, draft, field2) {
       return;
     case "created":
     case "expires":
+    case "ends":
       draft[field2] = seconds(reader);
+      return;
+    case "period":
+      draft.period = text(reader, 6);
+      return;
+    case "payees":
+      draft.payees = payees(reader);
       return;
     case "kind":
       draft.kind = text(reader, 7);
@@ -4574,6 +4801,13 @@ function seconds(reader) {
     throw new CborFault("must be 1 to 2^63-1, in unix seconds");
   }
   return n;
+}
+function payees(reader) {
+  const n = reader.expect(cborMajor.list, "a list");
+  if (n > maxPayees) {
+    throw new CborFault(`must be 1 to ${maxPayees} keys`);
+  }
+  return Array.from({ length: Number(n) }, () => keyFromBytes(fixed(reader, 32)));
 }
 function actions(reader) {
   const n = reader.expect(cborMajor.list, "a list");
@@ -4629,7 +4863,14 @@ function readField2(draft, field2, value) {
       return void 0;
     case "created":
     case "expires":
+    case "ends":
       draft[field2] = seconds2(field2, value);
+      return void 0;
+    case "payees":
+      if (!Array.isArray(value) || !value.every(isKey)) {
+        throw malformed(field2, "must be a list of keys");
+      }
+      draft.payees = value;
       return void 0;
     case "actions":
       draft.actions = readActions(value);
@@ -4669,6 +4910,9 @@ function readText(draft, field2, text3) {
     case "kind":
     case "memo":
       draft[field2] = text3;
+      return void 0;
+    case "period":
+      draft.period = text3;
       return void 0;
     case "item":
       if (text3 === "") {
@@ -4724,7 +4968,7 @@ function signingKey(intent) {
   return ("signer" in intent ? intent.signer : void 0) ?? intent.from;
 }
 function verifyIntent(network, signed) {
-  checkIntent(network, signed);
+  checkIntentAtAnyRate(network, signed);
   const text3 = intentTextBytes(network, signed);
   const key = signingKey(signed);
   if (!verifyIntentSignature(key, messageToSign(key, text3, signed.form), signatureBytes(signed.sig))) {
@@ -4836,13 +5080,13 @@ async function signText(signer, text3, options = {}) {
 }
 async function addSignature(transaction, address2, sign) {
   const signed = Uint8Array.from(transaction);
-  const parsed2 = parseTransaction(signed);
-  const slot = parsed2.signatures[parsed2.signers.indexOf(address2)];
+  const parsed3 = parseTransaction(signed);
+  const slot = parsed3.signatures[parsed3.signers.indexOf(address2)];
   if (slot === void 0) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: address2 });
   }
-  const signature = await sign(parsed2);
-  if (!verifySignature(address2, parsed2.message, signature)) {
+  const signature = await sign(parsed3);
+  if (!verifySignature(address2, parsed3.message, signature)) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_SIGNATURE, { signer: address2 });
   }
   slot.set(signature);
@@ -5226,7 +5470,11 @@ function parseCertificate(holder, body) {
     view: whole(c["view"], "view", 4294967295),
     signatures: list(c["signatures"], "signatures", maxMembers).map((v) => {
       const s = object(v, "signature");
-      return { member: parseKey(text2(s["member"], "member")), sig: parseSignature(text2(s["sig"], "sig")) };
+      const sig = parseSignature(text2(s["sig"], "sig"));
+      if (sig !== s["sig"]) {
+        throw wrong("sig must be base58");
+      }
+      return { member: parseKey(text2(s["member"], "member")), sig };
     })
   };
 }
@@ -5268,10 +5516,11 @@ function parseEpochs(value) {
 var maxSliceBytes = 8 << 10;
 var clockTolerance = 30n;
 function parseConfirmation(value) {
-  return parseProof(value, "slice_body", (body) => {
-    const { height, number, time } = decodeSlice(body);
-    return { height: Number(height), slice: number, time: Number(time) };
-  });
+  return parseProof(value, "slice_body", sliceCopies);
+}
+function sliceCopies(body) {
+  const { height, number, time } = decodeSlice(body);
+  return { height: Number(height), slice: number, time: Number(time), slice_body: null };
 }
 function verifyConfirmation(file, { id, proof, certificate, epochs }, options = {}) {
   const { least, now, verify, hash = networkHash(file) } = options;
@@ -5362,15 +5611,15 @@ function addRenewal(transaction, amount) {
   return completed;
 }
 function vaultTransactionFault(file, transaction, expected, signed = false) {
-  let parsed2;
+  let parsed3;
   try {
-    parsed2 = parseTransaction(transaction);
+    parsed3 = parseTransaction(transaction);
   } catch (error) {
     return `it is not a transaction: ${error.message}`;
   }
   const { feePayer } = expected;
   const signers = feePayer === void 0 ? [expected.wallet] : [feePayer, expected.wallet];
-  if (parsed2.signers.join() !== signers.join() || transaction[0] !== signers.length) {
+  if (parsed3.signers.join() !== signers.join() || transaction[0] !== signers.length) {
     return feePayer === void 0 ? "the wallet is not its only signer" : "its signers are not the fee payer and the wallet";
   }
   const cap = signed ? void 0 : expected.maxPriorityFee;
@@ -5378,7 +5627,7 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
     return `its priority fee is above ${cap} lamports`;
   }
   const harmless = (i) => signed ? i.program === computeBudget || i.program === assertions : sets(setUnitLimit, 4)(i) || cap !== void 0 && sets(setUnitPrice, 8)(i);
-  const others = parsed2.instructions.filter((i) => !harmless(i));
+  const others = parsed3.instructions.filter((i) => !harmless(i));
   const renewal = expected.renew === void 0 ? void 0 : others.pop();
   const at = others.map((i) => i.program).lastIndexOf(file.programId);
   const call = others[at];
@@ -5875,7 +6124,6 @@ function abortable(promise, signal) {
 }
 
 // packages/client/dist/unreadable.js
-var newestVersion2 = 3;
 var isUnreadable = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE);
 function lacksMint(network, value) {
   const isAddress = typeof value === "string" && /^[1-9A-HJ-NP-Za-km-z]{32,44}$/.test(value);
@@ -5888,7 +6136,7 @@ function unreadableIn(network, a, id) {
     return void 0;
   }
   const context = { node: a.node, id, version };
-  if (version > newestVersion2) {
+  if (version > newestIntentVersion) {
     const detail2 = `version ${version}, which this client cannot read; upgrade the client`;
     return new ParadoxError(PARADOX_ERROR__CLIENT__UNREADABLE, { ...context, detail: detail2 });
   }
@@ -6330,7 +6578,6 @@ function sameNetwork(settings, a) {
   const pairs = [
     ["name", network.name, a.text("name")],
     ["hash", network.hash, a.text("hash")],
-    ["fee_bps", `${network.feeBps}`, `${a.number("fee_bps")}`],
     ["max_age", `${network.maxAge.default} ${network.maxAge.ask} ${network.maxAge.session}`, `${age.number("default")} ${age.number("ask")} ${age.number("session")}`]
   ];
   for (const [field2, expected, actual] of pairs) {
@@ -6412,13 +6659,13 @@ async function readConfirmed(settings, nodes, a, id, signal) {
   }
   const committees = await nodes.committees(signal);
   const now = settings.clock.now() / 1e3;
-  let confirmation;
+  let confirmation2;
   try {
-    confirmation = committees.complete(a.raw("confirmed"), parseConfirmation);
-    if (confirmation.id !== id) {
-      throw new Error(`its proof is that of ${confirmation.id}`);
+    confirmation2 = committees.complete(a.raw("confirmed"), parseConfirmation);
+    if (confirmation2.id !== id) {
+      throw new Error(`its proof is that of ${confirmation2.id}`);
     }
-    const slice = verifyConfirmation(settings.file, confirmation, {
+    const slice = verifyConfirmation(settings.file, confirmation2, {
       least: settings.least,
       verify: settings.verify,
       hash: settings.network.hash,
@@ -6428,11 +6675,11 @@ async function readConfirmed(settings, nodes, a, id, signal) {
       settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
       return {};
     }
-    const counts = committees.admitConfirmation(confirmation.epochs, slice.height) && now < Number(slice.until);
-    return counts ? { confirmed: { ...slice, confirmation: detached(confirmation) } } : {};
+    const counts = committees.admitConfirmation(confirmation2.epochs, slice.height) && now < Number(slice.until);
+    return counts ? { confirmed: { ...slice, confirmation: detached(confirmation2) } } : {};
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
-    if (committees.isOutdated(confirmation)) {
+    if (committees.isOutdated(confirmation2)) {
       throw a.wrong(`the confirmation of ${id}: ${detail}`);
     }
     throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
@@ -6691,6 +6938,8 @@ var sentences = {
   unknown_session: "The key has no session: open one, and repeat the same call.",
   session_expired: "The session is over: open another one, and repeat the same call.",
   session_volume: "It is more than the session may still spend: open one with a larger volume.",
+  over_budget: "It is more than the budget has left: it waits for the renewal or a raise until it expires.",
+  fee_raised: "The network has raised its fee: run `paradox network update`, and repeat the same call.",
   session_exists: "The key has a session for this mint already: end that one first.",
   too_many_sessions: "The wallet has as many sessions as it can have: end one first."
 };
@@ -6910,7 +7159,16 @@ function formatRequestLink(network, page, input) {
   return `${page.replace(/#.*/s, "")}#pay:${to}?${query}`;
 }
 function parseCheckoutLink(network, link) {
-  const [, to, text3] = /^[^#]*#pay:([^?]*)\??(.*)$/s.exec(link) ?? [];
+  const parts = readLink(network, "pay", link);
+  if (parts === void 0) {
+    return void 0;
+  }
+  const { get, ...request } = parts;
+  const time = (text3) => text3 === void 0 ? void 0 : new Date(/^\d{1,11}$/.test(text3) ? Number(text3) * 1e3 : NaN);
+  return checkRequest(network, { ...request, amount: get("amount"), reference: get("memo"), since: time(get("since")), expires: time(get("expires")) });
+}
+function readLink(network, kind, link) {
+  const [, to, text3] = new RegExp(`^[^#]*#${kind}:([^?]*)\\??(.*)$`, "s").exec(link) ?? [];
   if (to === void 0) {
     return void 0;
   }
@@ -6929,19 +7187,8 @@ function parseCheckoutLink(network, link) {
   if (mint === void 0 || !network.mints.some((m) => m.mint === mint)) {
     throw invalid3(`the link does not name a token of ${network.name}`);
   }
-  const time = (text4) => text4 === void 0 ? void 0 : new Date(/^\d{1,11}$/.test(text4) ? Number(text4) * 1e3 : NaN);
   const shown = (name, good) => query.getAll(name).find((value, _, all) => all.length === 1 && good(value));
-  return checkRequest(network, {
-    to,
-    mint,
-    amount: get("amount"),
-    reference: get("memo"),
-    since: time(get("since")),
-    expires: time(get("expires")),
-    label: shown("label", isLabel),
-    message: shown("message", isMessage),
-    returnUrl: shown("return", isReturn)
-  });
+  return { get, to, mint, label: shown("label", isLabel), message: shown("message", isMessage), returnUrl: shown("return", isReturn) };
 }
 async function findPayment(settings, nodes, input, { signal, state } = {}) {
   if (state !== void 0 && state !== "confirmed" && state !== "settled") {
@@ -7008,6 +7255,13 @@ function demandReference(call, wish) {
     const corrected = `${call}({ ...wish, reference: 'order 7' })`;
     const advice = "pass the id of the order, job or click, and make it once, outside any retry";
     throw wrongArgument("reference", `${call} needs one to tell a retry from a further call, so nothing is signed; ${advice}: ${corrected}`);
+  }
+}
+function refuseUnknownTerms(terms, known) {
+  const [name] = Object.entries(terms).find(([member, value]) => value !== void 0 && !known.includes(member)) ?? [];
+  if (name !== void 0) {
+    const remedy = known.includes("payees") ? "its terms are maxVolume, period, payees, actions and lifetime" : "for a period or payees, use setBudget";
+    throw wrongArgument(name, `the call has no such term, so nothing is signed; ${remedy}`);
   }
 }
 function intentIn(value) {
@@ -7241,8 +7495,17 @@ function verified(key, text3, signature) {
   if (holds2()) {
     return { sig };
   }
-  demand(holds2("offchain"), `${key} has not signed what the link says`);
-  return { sig, form: "offchain" };
+  return holds2("offchain") ? { sig, form: "offchain" } : void 0;
+}
+function signedBuy(network, buy, signer, signature) {
+  for (const fee of new Set(ratesOf(network).map(({ bps }) => feeAt(bps, buy.amount)).reverse())) {
+    const tried = withFee(buy, fee);
+    const signed = verified(signer, intentText(network, tried), signature);
+    if (signed !== void 0) {
+      return { ...tried, ...signed };
+    }
+  }
+  throw bidError(`${signer} has not signed what the link says; if the network has changed its fee, run \`paradox network update\``);
 }
 function reading(read) {
   try {
@@ -7256,7 +7519,8 @@ function readLot(network, given) {
     const link = linkOf(given);
     const parts = new Link2(link, "lot");
     const terms = parts.terms(network);
-    const { sig } = verified(terms.seller, lotText(network, terms), parts.text("sig"));
+    const sig = verified(terms.seller, lotText(network, terms), parts.text("sig"))?.sig;
+    demand(sig !== void 0, `${terms.seller} has not signed what the link says`);
     demand(terms.opened < terms.ends, "a lot must end after it opens");
     demand(parts.data === lotData(network, terms, sig), "the link was altered");
     return { ...terms, link, id: termsId(network, terms) };
@@ -7280,10 +7544,7 @@ function readBid(network, given) {
     demand(lot !== void 0 || terms.opened === terms.ends && terms.tries === 1, "the lot is not signed");
     const sigs = parts.text("buys").split(".");
     demand(sigs.length === terms.tries, "the link needs one signature for each try; copy all of it");
-    const buys = sigs.map((sig, attempt) => {
-      const buy = buyOf(network, terms, offer, attempt);
-      return { ...buy, ...verified(offer.signer, intentText(network, buy), sig) };
-    });
+    const buys = sigs.map((sig, attempt) => signedBuy(network, buyOf(network, terms, offer, attempt), offer.signer, sig));
     demand(parts.data === head + offerData(offer, buys.map((b) => b.sig)), "the link was altered");
     const { seller, item, mint, expires } = terms;
     return { ...offer, seller, item, mint, expires, link, id: intentId(network, buys[0]), lot, terms, buys };
@@ -7378,6 +7639,24 @@ async function storedLinks({ store }, prefix2) {
   return (await store.active()).flatMap((r) => r.link !== void 0 && r.reference.startsWith(prefix2) ? [r.link] : []);
 }
 
+// packages/client/dist/plan.js
+var feeIn = (intent) => "fee" in intent ? intent.fee : void 0;
+function isSameWish(network, a, b) {
+  const plain = (i) => i.kind === "session" && i.ends === void 0 ? { ...i, actions: [...new Set(i.actions).add("cancel")].sort() } : withFee(i, 0n);
+  return intentId(network, plain(a)) === intentId(network, plain(b));
+}
+function isBuiltBy(network, intent, build) {
+  try {
+    return isSameWish(network, build(intent.nonce, intent.created), intent);
+  } catch {
+    return false;
+  }
+}
+function isOf(network, record, plan) {
+  const stored = parseIntentText(network, record.text);
+  return record.wish === plan.wish || isSameWish(network, plan.build(plan.nonce ?? stored.nonce, stored.created), stored);
+}
+
 // packages/client/dist/records.js
 var maxEarlier = 7;
 var maxOmitted = 4096;
@@ -7450,7 +7729,7 @@ function isAmong(network, signatures, intent, omitted = []) {
   const first = signatures[0];
   const { created, expires } = intent;
   const mayBeForgotten = omitted.length === maxOmitted && created > first.created && created < omitted[0];
-  const leftOut = mayBeForgotten || omitted.includes(Number(created)) ? [{ ...first, created, expires }] : [];
+  const leftOut = mayBeForgotten || omitted.includes(Number(created)) ? [withFee({ ...first, created, expires }, feeIn(intent))] : [];
   const id = intentId(network, intent);
   return [...signatures, ...leftOut].some((own) => intentId(network, own) === id);
 }
@@ -7783,7 +8062,9 @@ var hints = /* @__PURE__ */ new Map([
   ["unknown_session", "session_over"],
   ["expired", "expired"],
   ["nonce_used", "nonce_used"],
-  ["equivocation", "equivocation"]
+  ["equivocation", "equivocation"],
+  ["fee_raised", "wrong_fee"],
+  ["bad_fee", "wrong_fee"]
 ]);
 var hintOfRefusal = (code) => ({ hint: hints.get(code) ?? "refusal" });
 var hintOfState = (state) => ({ hint: { pending: "held", accepted: "settled", settled: "settled", dropped: "dropped" }[state] });
@@ -8346,6 +8627,16 @@ function holdOf(record, intent) {
 }
 
 // packages/client/dist/sessions.js
+var isSpent = (s) => s.standing === void 0 && s.used >= s.maxVolume;
+var listedSessions = (a) => [...a.objects("sessions"), ...a.objects("standing_sessions")];
+var unsettledSessions = (a) => [...a.objects("pending_sessions"), ...a.objects("pending_standing_sessions")];
+function readTerms(a) {
+  const period = periods.find((known) => known === a.raw("period"));
+  if (period === void 0 && a.has("period")) {
+    throw a.wrong("a session has an unknown period");
+  }
+  return { nonce: a.amount("nonce"), payees: a.texts("payees").map((payee) => parseKey(payee)), ...period && { period } };
+}
 function readSession(a) {
   return {
     key: a.key("key"),
@@ -8355,15 +8646,26 @@ function readSession(a) {
     expires: a.number("expires"),
     actions: a.texts("actions"),
     confirmed: a.raw("confirmed") === true,
-    revoke: a.textOr("revoke", "")
+    revoke: a.textOr("revoke", ""),
+    ...a.has("nonce") && { standing: { ...readTerms(a), start: a.number("start"), ...a.has("renews") && { renews: a.number("renews") } } }
   };
 }
 function fetchSessions(nodes, wallet2, signal) {
-  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("sessions").map(readSession));
+  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => listedSessions(a).map(readSession));
 }
-var unsettledIn = (a) => a.has("pending_sessions") ? a.objects("pending_sessions") : [];
+function readPendingSession(a) {
+  return {
+    id: a.id("id"),
+    key: a.key("key"),
+    mint: a.key("mint"),
+    maxVolume: a.amount("max_volume"),
+    expires: a.number("expires"),
+    actions: a.texts("actions"),
+    ...a.has("nonce") && { standing: { ...readTerms(a), ...a.has("replaces") && { replaces: a.amount("replaces") } } }
+  };
+}
 function fetchPendingSessions(nodes, wallet2, signal) {
-  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => unsettledIn(a).filter((s) => s.raw("signs") !== true).map((s) => ({ id: s.id("id"), key: s.key("key"), mint: s.key("mint"), maxVolume: s.amount("max_volume"), expires: s.number("expires"), actions: s.texts("actions") })));
+  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => unsettledSessions(a).filter((s) => s.raw("signs") !== true).map(readPendingSession));
 }
 async function waitForSession(settings, nodes, follower, id, signal) {
   const state = settings.file.params.prompt_sessions === void 0 ? "settled" : "confirmed";
@@ -8377,7 +8679,8 @@ async function waitForSession(settings, nodes, follower, id, signal) {
 }
 async function isListedAsConfirmed(nodes, i, signal) {
   const listed = await fetchSessions(nodes, i.from, signal).catch(() => []);
-  return listed.some((s) => s.confirmed && s.key === i.to && s.mint === i.mint && s.maxVolume === i.maxVolume && BigInt(s.expires) === i.expires);
+  const isOfIntent = (s) => s.standing ? s.standing.nonce === i.nonce : s.maxVolume === i.maxVolume && BigInt(s.expires) === i.expires;
+  return listed.some((s) => s.confirmed && s.key === i.to && s.mint === i.mint && isOfIntent(s));
 }
 function mayLackSession(refusal2) {
   return refusal2?.code === "unknown_session" || refusal2?.code === "action_not_allowed" && refusal2.field === "mint";
@@ -8428,12 +8731,12 @@ var Inquiry = class _Inquiry {
     return this.settings.clock.sleep(this.settings.pollInterval, this.signal);
   }
   /** Returns the objection that a check finds, unless another node denies it and none repeats it. It throws if the others are slow. */
-  async seconded(check) {
+  async seconded(check2) {
     const [preferred, ...others] = this.nodes.order();
     if (others.length === 0) {
-      return check(this);
+      return check2(this);
     }
-    const at = (node) => check(new _Inquiry(this.settings, this.nodes, this.time, this.signal, node));
+    const at = (node) => check2(new _Inquiry(this.settings, this.nodes, this.time, this.signal, node));
     const began = this.settings.clock.now();
     const first = at(preferred);
     if (await first.then((why) => why === void 0, () => false)) {
@@ -8531,7 +8834,12 @@ var Inquiry = class _Inquiry {
   }
   /** Returns the reason why a bidder cannot pay, if there is one. */
   async bidderObstacle(t, offer) {
-    const cost = offer.amount + feeOf(this.settings.network, offer.amount);
+    const { network } = this.settings;
+    const buy = offer.buys?.[0];
+    if (buy !== void 0 && fittingRates(network, buy)[0]?.valid === false) {
+      return over("its fee has a rate that the network has ended; the bidder must run `paradox network update`, and bid again");
+    }
+    const cost = offer.amount + (buy === void 0 ? feeOf(network, offer.amount) : buy.fee ?? 0n);
     const { funds = 0n, sessions } = await this.account(offer.bidder, t.mint);
     if (offer.signer !== offer.bidder) {
       const session = sessions.find((s) => s.key === offer.signer && s.mint === t.mint && s.revoke === "" && s.actions.includes("buy"));
@@ -8585,7 +8893,7 @@ var Inquiry = class _Inquiry {
   account(wallet2, mint) {
     return this.nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, only: this.witness, signal: this.signal }, (a) => {
       const entry = a.objects("entries").find((e) => e.key("mint") === mint);
-      const sessions = a.objects("sessions").map((s) => ({ ...readSession(s), bidsAfter: s.has("bids_after") ? s.number("bids_after") : 0 }));
+      const sessions = listedSessions(a).map((s) => ({ ...readSession(s), bidsAfter: s.has("bids_after") ? s.number("bids_after") : 0 }));
       return { funds: entry?.amount(entry.has("confirmed") ? "confirmed" : "spendable"), sessions };
     });
   }
@@ -9520,8 +9828,9 @@ async function search(inquiry, draft) {
   const { network, store } = inquiry.settings;
   const like = ({ nonce, created }) => ({ ...draft, nonce, created, expires: created + draft.expires - draft.created });
   for (const { id, reference, text: text3 } of (await store.active()).filter(isUnfinished)) {
-    const change = like(parseIntentText(network, text3));
-    if (intentId(network, change) !== id) {
+    const stored = parseIntentText(network, text3);
+    const change = like(stored);
+    if (!isSameWish(network, change, stored)) {
       continue;
     }
     const status = await inquiry.status(id);
@@ -9548,6 +9857,90 @@ async function closeEarlier({ settings }, key, { id, signed, state }) {
     }
   }
 }
+
+// packages/client/dist/budgets.js
+var signatureLife = 600;
+function lastBoundary(period, start, now) {
+  return periodAt(period, start, now + maxStandingLife).start;
+}
+var Budget = class {
+  settings;
+  wish;
+  key;
+  now;
+  /** The standing session that the call replaces. */
+  replaced;
+  /** Throws if the terms are wrong. */
+  constructor(settings, wish, key, now) {
+    this.settings = settings;
+    this.wish = wish;
+    this.key = key;
+    this.now = now;
+    const { period, ends: ends2, lifetime = ends2 === void 0 ? 1 : ends2 - Number(now), subscription } = wish;
+    if (period !== void 0 && !periods.includes(period)) {
+      throw wrongArgument("period", "it must be minute, hour, day, week or month");
+    }
+    if (!Number.isInteger(lifetime) || lifetime < 1 || lifetime > maxStandingLife) {
+      throw wrongArgument(ends2 === void 0 ? "lifetime" : "ends", `the session must last 1 to ${maxStandingLife} seconds, which is 366 days`);
+    }
+    if ([ends2, wish.lifetime, subscription].filter(Boolean).length > 1) {
+      throw wrongArgument("ends", "only one of ends, lifetime and subscription can set the end");
+    }
+    if (subscription && period === void 0) {
+      throw wrongArgument("period", "a subscription needs one");
+    }
+    this.build(1n, now);
+  }
+  get replaces() {
+    return this.replaced !== void 0;
+  }
+  /** Returns the intent. Under the nonce of the listed session, it is the opening of that one, whose answer a caller may have lost. */
+  build(nonce, created) {
+    const { network, file } = this.settings;
+    const { signer, mint, maxVolume, payees: payees2, period, actions: actions2 = ["pay"] } = this.wish;
+    const ends2 = this.endOf(Number(created));
+    const window = file.params.slice_ms === void 0 ? 0 : Math.ceil(file.params.max_wait_ms / 1e3);
+    const lifetime = Math.min(Math.max(signatureLife, 2 * window), file.maxAge.default, ends2 - Number(created));
+    const replaces = this.replaced?.nonce === nonce ? void 0 : this.replaced?.nonce;
+    const terms = { key: this.key, mint, maxVolume, payees: payees2, period, actions: actions2, replaces, ends: BigInt(ends2) };
+    return createBudgetIntent(network, { ...terms, from: signer.address, nonce, created, lifetime });
+  }
+  /** Finds the session to replace, once the key's other changes have settled. It returns an unsettled intent with the same terms. */
+  async look(owner, mayWait = true) {
+    const { now, wish } = this;
+    const { mint } = this.build(1n, now);
+    const { listed, opens, revokes } = await owner.changes(this.key);
+    const current = listed.find((s) => s.key === this.key && s.mint === mint && s.expires > now && !isSpent(s));
+    this.replaced = current?.standing;
+    const moving = [...opens.filter(({ intent }) => intent.kind === "session" && intent.mint === mint), ...revokes].filter((s) => s.state === "accepted" || !isStalled(s) && (s.why === void 0 || s.why.code === "deferred"));
+    const [only] = moving;
+    if (moving.length === 1 && isBuiltBy(this.settings.network, only.intent, (nonce, created) => this.build(nonce, created))) {
+      return { id: only.id, signed: only.intent, reference: "", node: only.node, state: only.state, resumed: true };
+    }
+    if (moving.length > 0 && mayWait) {
+      await Promise.all(moving.map(({ id }) => owner.settles(id)));
+      return this.look(owner, false);
+    }
+    if (current !== void 0 && (current.standing === void 0 || current.standing.period !== wish.period)) {
+      const what = current.standing === void 0 ? "an ordinary session" : "a budget with another period";
+      throw refusedError(this.key, "session_exists", `the key has ${what} in this mint; revoke it first`, "", current.standing ? "period" : "to");
+    }
+    if (wish.replaces !== void 0 && wish.replaces !== (this.replaced?.nonce ?? null)) {
+      throw refusedError(this.key, "session_exists", "the key's terms have changed meanwhile; look at them again", "", "replaces");
+    }
+    return void 0;
+  }
+  endOf(created) {
+    const { period, ends: ends2, lifetime, subscription } = this.wish;
+    if (ends2 !== void 0) {
+      return ends2;
+    }
+    if (lifetime !== void 0 || period === void 0) {
+      return created + (lifetime ?? maxStandingLife);
+    }
+    return lastBoundary(period, this.replaced?.start ?? created, created) - (subscription ? 1 : 0);
+  }
+};
 
 // packages/client/dist/offers.js
 var cancelledByUser = "its user has cancelled it";
@@ -9715,6 +10108,8 @@ function afterHint({ stage, renews, cancel }, { hint }) {
       return { stage: "taken", actions: ["seek", "report_pending"] };
     case "refusal":
       return { stage: withheld, actions: ["report"] };
+    case "wrong_fee":
+      return renews.includes("fee") ? { ...renewal, stage: refused2 } : { stage: withheld, actions: ["report"] };
     case "session_over":
       if (mayHaveArrived) {
         return { stage: "stalled", actions: ["report"] };
@@ -9751,8 +10146,8 @@ var maxSessions = 16;
 var clockTolerance2 = 30n;
 var isHeld = (s) => s.state === "accepted" || s.confirmed !== void 0;
 var isTooLate = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && ["nonce_used", "equivocation"].includes(error.context.code);
-var termsOf = (i) => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
-var excludes = (s, draft) => s.key === draft.to && s.mint === draft.mint && !s.confirmed && !s.revoke && s.used < s.maxVolume && s.expires > draft.created + clockTolerance2;
+var termsOf = (i) => [i.mint, i.maxVolume, i.expires - i.created, i.actions.filter((a) => a !== "cancel"), i.ends && i.ends - i.created, i.period, i.payees, i.replaces].join(";");
+var excludes = (s, draft) => s.key === draft.to && s.mint === draft.mint && !s.confirmed && !s.revoke && !isSpent(s) && s.expires > draft.created + clockTolerance2;
 var Owner = class {
   parts;
   signer;
@@ -9764,13 +10159,13 @@ var Owner = class {
   }
   /** Returns the unsettled opening that a draft repeats. Without one, it makes room for the session. */
   async beforeSession(draft) {
-    const { listed, opens, revokes } = await this.changes(draft.to);
+    const { listed, unsettled, opens, revokes } = await this.changes(draft.to);
     const live = listed.filter((s) => s.expires > draft.created);
     const current = live.find((s) => s.key === draft.to && s.mint === draft.mint);
     await this.cancelAll(revokes.filter(isStalled));
-    const isSpent = (s) => isHeld(s) && current?.confirmed === true && current.used === current.maxVolume;
+    const hasRunOut = (s) => isHeld(s) && current?.confirmed === true && isSpent(current);
     const isRevoked = (s) => revokes.some((r) => !isStalled(r) && r.intent.created >= s.intent.created);
-    const isOver = (s) => isStalled(s) || s.intent.expires <= draft.created || isSpent(s) || isRevoked(s);
+    const isOver = (s) => isStalled(s) || s.intent.expires <= draft.created || hasRunOut(s) || isRevoked(s);
     const first = opens.find((s) => termsOf(s.intent) === termsOf(draft) && !isOver(s));
     if (first !== void 0) {
       return { id: first.id, signed: first.intent, reference: "", node: first.node, state: first.state, resumed: true };
@@ -9778,7 +10173,8 @@ var Owner = class {
     if (listed.some((s) => excludes(s, draft))) {
       await this.withhold(draft);
     }
-    const spent = live.find(({ key }) => key !== draft.to && live.every((s) => s.key !== key || s.used === s.maxVolume));
+    const isIdle = (key) => live.every((s) => s.key !== key || isSpent(s)) && !unsettled.some((s) => s.key === key && s.isStanding);
+    const spent = live.find(({ key }) => key !== draft.to && isIdle(key));
     const makesRoom = current === void 0 && live.length >= maxSessions && spent !== void 0;
     if (makesRoom) {
       await this.settles((await this.parts.revoke(spent.key)).id);
@@ -9799,7 +10195,7 @@ var Owner = class {
   }
   /** Throws the refusal of a second session if every node would. A node could keep its signature, and renew the key with it later. */
   async withhold(draft) {
-    const answers = await this.parts.nodes.askAll({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => a.objects("sessions").map(readSession));
+    const answers = await this.parts.nodes.askAll({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => listedSessions(a).map(readSession));
     if (answers.every(({ answer }) => answer.some((s) => excludes(s, draft)))) {
       const id = intentId(this.parts.settings.network, draft);
       const detail = `key ${draft.to} has a session in this mint; revoke it first`;
@@ -9874,10 +10270,12 @@ var Owner = class {
   }
   /** Returns the wallet's sessions, and its unsettled sessions and revokes of a key. */
   async changes(key) {
-    const { listed, ids } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
-      listed: a.objects("sessions").map(readSession),
-      ids: [...a.objects("pending_sessions").filter((s) => s.key("key") === key).map((s) => s.text("id")), ...a.texts("pending_revokes")]
+    const { listed, unsettled, revoking } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
+      listed: listedSessions(a).map(readSession),
+      unsettled: unsettledSessions(a).map((s) => ({ id: s.text("id"), key: s.key("key"), isStanding: s.has("nonce") })),
+      revoking: a.texts("pending_revokes")
     }));
+    const ids = [...unsettled.filter((s) => s.key === key).map((s) => s.id), ...revoking];
     const found = { session: [], revoke: [] };
     let unreadable3;
     for (const id of ids) {
@@ -9891,7 +10289,7 @@ var Owner = class {
         found[i.kind].push(state === "settled" ? { ...status, state: "accepted" } : status);
       }
     }
-    return { listed, opens: found.session, revokes: found.revoke, unreadable: unreadable3 };
+    return { listed, unsettled, opens: found.session, revokes: found.revoke, unreadable: unreadable3 };
   }
   /** Cancels intents, and returns the last cancel. It skips those that have ended or are being cancelled. */
   async cancelAll(list2) {
@@ -10071,7 +10469,7 @@ async function sendPatiently(settings, send, signal) {
 }
 var states = ["pending", "accepted", "settled", "dropped"];
 var ofOneNode = ["rate_limited", "pool_full"];
-var decidedHere = ["wrong_network", "too_long_lived", "bad_amount", "bad_fee"];
+var decidedHere = ["wrong_network", "too_long_lived", "bad_amount"];
 function isStrictlySigned({ network, signed }) {
   const key = signingKey(signed);
   const message = messageToSign(key, intentTextBytes(network, signed), signed.form);
@@ -10116,7 +10514,9 @@ function readOne(a, sent) {
   if (ofOneNode.includes(code)) {
     throw a.wrong(`${code}: ${detail}`);
   }
-  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: a.node, id, code, field: field2, detail, closing: a.has("closing") && a.raw("closing") === true, unanimous: true });
+  const remedy = code === "bad_fee" && !detail.includes("network update") ? "; get the current fee with `paradox network update`" : "";
+  const closing = a.raw("closing") === true;
+  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: a.node, id, code, field: field2, detail: detail + remedy, closing, unanimous: true });
 }
 function sendingError(error, id, reference) {
   const all = error instanceof Error && error.cause instanceof AggregateError ? error.cause.errors : [error];
@@ -10213,7 +10613,9 @@ var Survey = class _Survey {
   }
   /** Returns the event of the repeated call. */
   repeat(plan) {
-    return { call: "repeat", renews: this.renews(plan) };
+    const { intent } = this;
+    const hasOtherFee = (intent.kind === "pay" || intent.kind === "buy") && feeOf(this.inquiry.settings.network, intent.amount) !== (intent.fee ?? 0n);
+    return { call: "repeat", renews: hasOtherFee ? [...this.renews(plan), "fee"] : this.renews(plan) };
   }
   /** Returns the error of an expired wish. */
   expiry() {
@@ -10716,6 +11118,8 @@ var Keeper = class {
 
 // packages/client/dist/intents.js
 var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
+var sessionMembers = ["signer", "from", "reference", "renew", "key", "mint", "maxVolume", "actions", "lifetime"];
+var spreadMembers = ["id", "used", "expires", "confirmed", "revoke"];
 var maxAskDelay = 30n;
 var maxCancelRounds = 3;
 var lossWait = 5e3;
@@ -10732,6 +11136,7 @@ function identify(kind, wish, given, isDerived) {
   }
   return kind === "buy" || kind === "issue" ? { reference: contentReference(kind, wish), renew: "unpaid", naming: "none" } : { reference, renew, naming: "none" };
 }
+var createOpening = (network, input) => createSessionIntent(network, input.actions?.length > 0 ? { ...input, actions: [...input.actions, "cancel"] } : input);
 function sessionKeyIn(value) {
   const intent = intentIn(value);
   const { key, address: address2 } = Object(value);
@@ -10764,7 +11169,7 @@ var Intents = class {
   };
   pay = (w, options) => this.submit("pay", createPayIntent, w, options);
   /** Returns a `pay` for refunds, which runs a check once the nonce is chosen. */
-  payAfter = (check) => (w, options) => this.submit("pay", createPayIntent, w, options, { check, isRefund: true });
+  payAfter = (check2) => (w, options) => this.submit("pay", createPayIntent, w, options, { check: check2, isRefund: true });
   issue = (w, options) => this.submit("issue", createIssueIntent, w, options);
   ask = (w, options) => this.offer(w, options);
   async offer(w, options, isDerived = false) {
@@ -10996,10 +11401,24 @@ var Intents = class {
     const { id, state } = await owner.status(intentId(this.settings.network, latest));
     return state === "unknown" ? latest.nonce === old.nonce : owner.settles(id);
   }
-  openSession = (w, options) => {
+  openSession = async (w, options) => {
+    refuseUnknownTerms(w, [...sessionMembers, ...spreadMembers]);
     const key = sessionKeyIn(w.key);
     const prepare = async (owner, draft) => await findArrived(this.inquiry(options), draft) ?? owner.beforeSession(draft);
-    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare }).then((sent) => this.afterChange(parseKey(key), sent)), options?.signal);
+    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createOpening, { ...w, key }, options, { prepare }).then((sent) => this.afterChange(parseKey(key), sent)), options?.signal);
+  };
+  setBudget = async (w, options) => {
+    refuseUnknownTerms(w, ["signer", "key", "mint", "maxVolume", "actions", "lifetime", "ends", "period", "payees", "replaces", "subscription"]);
+    checkWish(this.settings, w, [], options);
+    const key = parseKey(sessionKeyIn(w.key));
+    const budget = new Budget(this.settings, w, key, await this.time.now(options?.signal));
+    const create = (_, { nonce, created }) => budget.build(nonce, created);
+    const prepare = async (owner, draft) => budget.replaces ? void 0 : owner.beforeSession(draft);
+    const set = async () => {
+      const pending = await budget.look(this.owner(w.signer, options));
+      return pending ?? this.afterChange(key, await this.submit("session", create, { ...w, key }, options, { prepare }));
+    };
+    return this.keys.run(`${w.signer.address} ${key}`, set, options?.signal);
   };
   revokeSession = async (w, options) => {
     const key = parseKey(sessionKeyIn(w.key));
@@ -11043,14 +11462,14 @@ var Intents = class {
     await refuseInexact(this.inquiry(options), w.reference);
     const { signer, reference, renew, nonce, from: wallet2, ...rest } = w;
     const from = parseKey(wallet2 ?? signer.address);
-    const { prepare, check, isDerived = false, isRefund = false } = steps;
+    const { prepare, check: check2, isDerived = false, isRefund = false } = steps;
     const wish = describe(kind, from, signer.address, nonce, rest);
     const send = () => this.wishes.submit({
       kind,
       signer,
       from,
       nonce,
-      check,
+      check: check2,
       wish,
       isRefund,
       ...identify(kind, wish, { ...rest, reference, renew }, isDerived),
@@ -11101,6 +11520,10 @@ function ignoreRefusal(error) {
   }
 }
 async function ensureCanPay(parts, wish, options) {
+  const misplaced = ["period", "payees"].find((name) => name in wish);
+  if (misplaced !== void 0) {
+    throw wrongArgument(misplaced, "the call has no such term, so nothing is signed; for a period or payees, use setBudget");
+  }
   checkWish(parts.settings, wish, ["feePayer", "maxPriorityFee", "session", "topUp"], options);
   const { turns } = parts.settings;
   const prepare = (mayStep) => new Preparation(parts, wish, options, mayStep).run();
@@ -11189,7 +11612,8 @@ var Preparation = class {
     if (this.wish.session === void 0) {
       return void 0;
     }
-    const { key, actions: actions2 = ["cancel", "pay"], ...terms } = this.wish.session;
+    refuseUnknownTerms(this.wish.session, ["key", "maxVolume", "actions", "lifetime"]);
+    const { key, actions: actions2 = ["pay"], ...terms } = this.wish.session;
     checkWish(this.parts.settings, { ...terms, signer: this.wish.signer }, ["lifetime"]);
     const frame = { from: this.wallet, mint: this.mint.mint, nonce: 1n, created: 1n };
     const wanted = createSessionIntent(this.client.network, { ...terms, ...frame, key: sessionKeyIn(key), actions: actions2 });
@@ -11239,24 +11663,32 @@ var Preparation = class {
     const { client, wallet: wallet2, options } = this;
     const { signer } = this.wish;
     const isWanted = (s) => s.key === key && s.mint === mint;
-    for (const pending of (await client.pendingSessions(wallet2, options)).filter(isWanted)) {
+    const unsettled = await client.pendingSessions(wallet2, options);
+    for (const pending of unsettled.filter(isWanted)) {
       await client.waitForSession(pending, options).catch(ignoreRefusal);
     }
     const now = Number(await this.parts.time.now(options?.signal));
-    const current = (await client.sessions(wallet2, options)).find(isWanted);
+    const listed = await client.sessions(wallet2, options);
+    const current = listed.find(isWanted);
     if (current?.revoke && current.expires > now) {
       return false;
     }
-    if (current === void 0 || current.expires <= now || current.used === current.maxVolume) {
+    if (current === void 0 || current.expires <= now || isSpent(current)) {
       if (current !== void 0 && current.expires > now) {
         await this.awaitSettlement();
       }
       const terms = { signer, key, mint, maxVolume, actions: actions2, lifetime: Number(expires - created) };
       return this.step("openSession", async () => client.waitForSession(await client.openSession(terms, options), options));
     }
-    const allows = current.maxVolume - current.used >= this.cost && actions2.every((a) => current.actions.includes(a));
+    const allows = current.maxVolume - current.used >= this.cost && actions2.every((a) => a === "cancel" || current.actions.includes(a));
     if (allows && current.expires > now + this.leastLifetime && await this.blockerOf(key) === void 0) {
       return true;
+    }
+    if ([...listed, ...unsettled].some((s) => s.key === key && s.standing && s.expires > now)) {
+      const renews = current.standing?.renews ?? Infinity;
+      const renewal = renews < current.expires ? `wait until ${new Date(renews * 1e3).toISOString()}, or ` : "";
+      const detail = `the key ${key} cannot make the payment, and has a budget; ${renewal}change that with setBudget, or use another key`;
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__CANNOT_PAY, { wallet: wallet2, detail });
     }
     if (this.taken.includes("openSession")) {
       return false;
@@ -11309,7 +11741,9 @@ async function charge(parts, wish, options) {
         return { reference, paid: false, why: { code: "uncovered", detail: `the balance lacks ${amountText(missing, mint)}` } };
       }
     }
-    const outcome = await retrying(shared, () => conclude(parts, { ...wish, reference }, options), options?.signal);
+    const { soleOutbox, ...payment } = { ...wish, reference };
+    const pay = (isFirst) => parts.client.pay({ ...payment, renew: isFirst && wish.renew === "unpaid" && wish.renew }, options);
+    const outcome = await retrying(shared, () => conclude(parts, { ...payment, soleOutbox }, pay, options), options?.signal);
     const record = outcome.paid ? void 0 : await store.get(reference);
     const isFinal = record === void 0 || await parts.wishes.isVoid(record, options?.signal);
     return { reference, ...outcome, ...!isFinal && { final: false } };
@@ -11324,8 +11758,8 @@ async function shortfall({ client, nodes }, wallet2, mint, cost, options) {
   const told = await nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal: options?.signal }, (a) => a.objects("entries").some((e) => e.key("mint") === mint.mint && e.amount(e.has("confirmed") ? "confirmed" : "spendable") >= cost));
   return 2 * told.filter(({ answer }) => answer).length >= told.length ? 0n : missing;
 }
-var obstacleIn = (s) => s.state === "pending" && (isStalled(s) || s.why?.code === "uncovered" || s.why?.code === "no_entry") ? s.why : void 0;
-async function conclude(parts, { soleOutbox, ...wish }, options) {
+var obstacleIn = (s) => s.state === "pending" && (isStalled(s) || ["uncovered", "no_entry", "over_budget"].includes(s.why?.code ?? "")) ? s.why : void 0;
+async function conclude(parts, { soleOutbox, ...wish }, pay, options) {
   const { client, settings, nodes, time } = parts;
   const { store, clock, pollInterval } = settings;
   let obstacle;
@@ -11334,7 +11768,7 @@ async function conclude(parts, { soleOutbox, ...wish }, options) {
     const now = await time.now(options?.signal);
     let sent;
     try {
-      sent = await client.pay({ ...wish, renew: round === 0 && wish.renew === "unpaid" && wish.renew }, options);
+      sent = await pay(round === 0);
     } catch (error) {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED)) {
         if (now < error.context.expires + margin) {
@@ -11731,12 +12165,12 @@ var Follower = class {
       };
       const { clock, pollInterval } = this.settings;
       let told = "";
-      let checked2 = clock.now();
+      let checked3 = clock.now();
       for (let next = read(); ; ) {
-        const news = clock.now() < checked2 + patience * pollInterval ? await this.orPause(next, ends2) : void 0;
+        const news = clock.now() < checked3 + patience * pollInterval ? await this.orPause(next, ends2) : void 0;
         if (news === void 0) {
           const status2 = await fetchStatus(this.settings, this.nodes, id, signal, { final: true, share, members });
-          checked2 = clock.now();
+          checked3 = clock.now();
           if (status2.state === "dropped" && status2.intent?.kind === "ask") {
             return;
           }
@@ -11780,6 +12214,9 @@ var Follower = class {
     }
   }
 };
+
+// packages/client/dist/parts.js
+var partsOf = /* @__PURE__ */ new WeakMap();
 
 // packages/client/dist/refund.js
 var clockMargin2 = 300;
@@ -11885,7 +12322,7 @@ async function demandName({ settings }, paid, memo, amount) {
 async function submit(r, paid, memo, amount, { signer, signal }) {
   const found = new Error("the payment has this refund");
   let earlier;
-  const check = async (draft) => {
+  const check2 = async (draft) => {
     const verdict = await judge(r, paid, memo, amount, signal, draft);
     earlier = verdict.earlier;
     if (earlier !== void 0) {
@@ -11900,8 +12337,8 @@ async function submit(r, paid, memo, amount, { signer, signal }) {
   const { intent } = paid;
   const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: "unpaid" };
   try {
-    await retrying(r.settings.shared, check, signal);
-    return await r.payAfter(check)(wish, { signal });
+    await retrying(r.settings.shared, check2, signal);
+    return await r.payAfter(check2)(wish, { signal });
   } catch (error) {
     if (error === found) {
       return earlier;
@@ -12708,7 +13145,7 @@ async function findRepeatedOpening(settings, plan) {
   const now = BigInt(Math.floor(clock.now() / 1e3));
   const isEqual3 = (record) => {
     const intent = parseIntentText(network, record.text);
-    return !hasLapsed(record, intent, now) && intentId(network, plan.build(intent.nonce, intent.created)) === record.id;
+    return !hasLapsed(record, intent, now) && isBuiltBy(network, intent, plan.build);
   };
   return (await store.active()).find((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual3(r))?.reference;
 }
@@ -12724,12 +13161,6 @@ async function keepDroppedOpening(settings, store, id, reported) {
     delete deleted.revision;
     await store.set(asFailedOpening(kept ?? deleted, settings.clock.now()));
   }
-}
-
-// packages/client/dist/plan.js
-function isOf(network, record, plan) {
-  const { nonce, created } = parseIntentText(network, record.text);
-  return record.wish === plan.wish || intentId(network, plan.build(plan.nonce ?? nonce, created)) === record.id;
 }
 
 // packages/client/dist/sendings.js
@@ -12903,7 +13334,7 @@ var Call = class {
   get isOfOtherKey() {
     const { intent } = this;
     const key = signingKey(intent);
-    return key !== intent.from && key !== this.plan.signer.address && intentId(this.network, this.plan.build(intent.nonce, intent.created, key)) === this.record.id;
+    return key !== intent.from && key !== this.plan.signer.address && isSameWish(this.network, this.plan.build(intent.nonce, intent.created, key), intent);
   }
   /** Handles a reference whose record is not of the plan. */
   async takeOver() {
@@ -13455,7 +13886,7 @@ function createParadoxClient(config) {
   const follower = new Follower(settings, nodes, wishes);
   const intents = new Intents(settings, nodes, time, wishes, follower);
   const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
-  const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
+  const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, setBudget, revokeSession } = intents;
   const refunder = { settings, nodes, time, wishes, lock: settings.turns.refunds, payAfter, release: intents.release };
   const signedIn = (given) => "signed" in given ? given.signed : given;
   const client = Object.freeze({
@@ -13468,6 +13899,7 @@ function createParadoxClient(config) {
     cancel,
     issue,
     openSession,
+    setBudget,
     revokeSession,
     ...new Bids(settings, nodes, time, wishes.sender, intents).calls(),
     waitForSession: (id, options) => waitForSession(settings, nodes, follower, idOf(network, id), options?.signal),
@@ -13522,6 +13954,7 @@ function createParadoxClient(config) {
     nodes: () => nodes.states()
   });
   const payer = { client, settings, nodes, time, wishes, lock: settings.turns.charges, preparing: new Lock() };
+  partsOf.set(client, payer);
   return client;
 }
 function readWallet(settings, a, key) {
@@ -13875,7 +14308,6 @@ function places(bits) {
 
 // packages/core/dist/proof/archive.js
 var reading2 = { checked: 0, intents: 0 };
-var newestVersion3 = 3;
 var LaterFormat = class extends Error {
 };
 var laterFormat = "it has an intent of a later format, which only an upgrade can read";
@@ -13885,7 +14317,7 @@ function outdatedBy(error) {
   }
   return error instanceof LaterFormat ? error.message : void 0;
 }
-var isLaterVersion = (v) => (typeof v === "bigint" || Number.isInteger(v)) && Number(v) > newestVersion3;
+var isLaterVersion = (v) => (typeof v === "bigint" || Number.isInteger(v)) && Number(v) > newestIntentVersion;
 function hasLaterFormat(bundle) {
   const reader = new CborReader(bundle);
   try {
@@ -13961,10 +14393,10 @@ function* verifyBatch(file, car) {
     }
     yield reading2;
   }
-  let checked2 = 0;
+  let checked3 = 0;
   for (const signed of all.values()) {
     verifyIntent(network, signed);
-    yield { checked: ++checked2, intents: all.size };
+    yield { checked: ++checked3, intents: all.size };
   }
   return { height: root.height, intents: all.size };
 }
@@ -14069,6 +14501,44 @@ function* readCar(bytes) {
   return { root, blocks };
 }
 
+// packages/core/dist/proof/text.js
+var maxDepth = 16;
+var maxStringBytes = 64 << 10;
+function checked2(text3) {
+  if (/[\ufffd\p{Cs}]/u.test(text3)) {
+    throw new JsonFault("it has a damaged character; download it again");
+  }
+  if (utf8Bytes(text3).length > maxStringBytes) {
+    throw new JsonFault(`a string is too long: the limit is ${maxStringBytes} bytes`);
+  }
+  return text3;
+}
+function plainValue(value, depth) {
+  if (value instanceof JsonNumber) {
+    return /^\d+$/.test(value.text) && Number.isSafeInteger(Number(value.text)) ? Number(value.text) : NaN;
+  }
+  if (typeof value !== "object" || value === null) {
+    return typeof value === "string" ? checked2(value) : value;
+  }
+  if (depth > maxDepth) {
+    throw new JsonFault(`it is nested too deep: the limit is ${maxDepth} levels`);
+  }
+  if (!(value instanceof JsonObject)) {
+    return value.map((item) => plainValue(item, depth + 1));
+  }
+  const fields = /* @__PURE__ */ new Map();
+  for (const [name, item] of value.members) {
+    if (fields.has(checked2(name))) {
+      throw new JsonFault(`the field ${name.replace(/[^\w-]/gu, "?").slice(0, 40)} is there twice`);
+    }
+    fields.set(name, plainValue(item, depth + 1));
+  }
+  return Object.fromEntries(fields);
+}
+function readProofJson(data) {
+  return plainValue(readJson(jsonText(data)), 1);
+}
+
 // packages/core/dist/proof/verify.js
 var maxProofBytes = 64 << 20;
 var maxReceiptBytes = 16 << 20;
@@ -14084,10 +14554,13 @@ function reasonOf2(error) {
 function invalid5(detail, cause) {
   return new ParadoxError(PARADOX_ERROR__PROOF__INVALID, { detail: cause === void 0 ? detail : `${detail}: ${reasonOf2(cause)}` }, { cause });
 }
+function signedBy(certificate, members) {
+  const signers = members.filter((m) => certificate.signatures.some((s) => s.member === m.key));
+  return { signers, weight: totalWeight(signers), totalWeight: totalWeight(members) };
+}
 function decided(file, { certificate, epochs }) {
   try {
     const { header: header2, members } = verifyDecision(file, epochs, certificate);
-    const signers = members.filter((m) => certificate.signatures.some((s) => s.member === m.key));
     return {
       batch: header2.batch,
       network: header2.network,
@@ -14095,40 +14568,32 @@ function decided(file, { certificate, epochs }) {
       height: header2.height,
       time: header2.time,
       headerDigest: encodeHex(headerDigest(certificate.body)),
-      signers,
-      weight: totalWeight(signers),
-      totalWeight: totalWeight(members)
+      ...signedBy(certificate, members)
     };
   } catch (cause) {
     throw invalid5("the certificate does not hold", cause);
   }
 }
 var notFinal2 = (height) => `that height ${height} is final on chain: only the vault on Solana shows it; \`paradox receipt verify --rpc URL\` asks an endpoint`;
-function readReceipt(data) {
+var objectOf = (value) => typeof value === "object" && value !== null && !Array.isArray(value) ? value : void 0;
+function readFields(data) {
   if (data.length > maxReceiptBytes) {
     throw unreadable2(`it is larger than ${maxReceiptBytes >> 20} MiB, which no receipt is`);
   }
-  let value;
   try {
-    const text3 = jsonText(data);
-    readJson(text3);
-    value = JSON.parse(text3);
+    return objectOf(readProofJson(data)) ?? {};
   } catch (cause) {
     throw unreadable2(`it is not a receipt: ${reasonOf2(cause)}`);
   }
-  const status = value;
-  const answer = typeof status.accepted === "object" && status.accepted !== null ? status.accepted : void 0;
-  if (answer !== void 0 && answer.proof === void 0) {
-    throw unreadable2("it names a height and has no proof");
-  }
+}
+function parsed2(what, parse, value) {
   try {
-    const receipt = parseReceipt(answer === void 0 ? value : answer.proof);
-    return { value, isAnswer: answer !== void 0, receipt, intent: status.intent };
+    return parse(value);
   } catch (cause) {
     if (isParadoxError(cause, PARADOX_ERROR__RECEIPT__INVALID_PROOF)) {
-      throw invalid5(`the receipt does not hold: ${cause.context.detail}`);
+      throw invalid5(`the ${what} does not hold: ${cause.context.detail}`);
     }
-    throw unreadable2(`it is not a receipt: ${reasonOf2(cause)}`);
+    throw unreadable2(`it is not a ${what}: ${reasonOf2(cause)}`);
   }
 }
 function provenText(file, id, value) {
@@ -14151,36 +14616,86 @@ function provenText(file, id, value) {
   }
   return text3;
 }
-function compareFile({ value, isAnswer, receipt }, { height, time, batch }) {
-  const proof = { ...sharedFields(receipt), ...headerCopies(receipt.certificate.body) };
-  const accepted = { height: Number(height), view: receipt.certificate.view, time: Number(time), batch, proof };
-  const signed = isAnswer ? { id: receipt.id, accepted } : proof;
-  const { differing, extra } = compareCopies(value, { ...signed, intent: null });
-  if (differing.length > 0) {
-    throw invalid5(`the answer beside the receipt: what was signed differs from ${fieldPhrase(differing)}`);
-  }
-  return extra;
-}
-function verifyReceiptFile(file, data) {
-  const found = readReceipt(data);
-  const { receipt, intent } = found;
+function acceptance(file, value, isInAnswer) {
+  const receipt = parsed2("receipt", parseReceipt, value);
   try {
     verifyReceipt(file, receipt);
   } catch (cause) {
     throw invalid5("the receipt does not hold", cause);
   }
+  const { id, certificate } = receipt;
   const decision = decided(file, receipt);
-  const uncovered = compareFile(found, decision);
-  const report = { id: receipt.id, ...decision, ...uncovered.length > 0 && { uncovered } };
-  const open = uncovered.length > 0 ? [`${fieldPhrase(uncovered)}, which this check does not cover`] : [];
-  const accepted = `the committee accepted this intent in height ${report.height}`;
-  if (intent === void 0) {
-    const unknown = "what the intent says: a receipt has only its hash; `paradox intent show` prints its text";
-    return { ...report, proved: [accepted], notProved: [...open, unknown, notFinal2(report.height)] };
+  const { height, time, batch } = decision;
+  const proof = { ...sharedFields(receipt), ...headerCopies(certificate.body) };
+  const accepted = { height: Number(height), view: certificate.view, time: Number(time), batch, proof };
+  return {
+    report: { id, ...decision, proved: [`the committee accepted this intent in height ${height}`], notProved: [notFinal2(height)] },
+    signed: isInAnswer ? { id, accepted } : proof
+  };
+}
+function confirmation(file, value, isInAnswer, now) {
+  const confirmed = parsed2("confirmation", parseConfirmation, value);
+  if (now === void 0) {
+    throw unreadable2("it is a confirmation, which counts only for a while; pass the time as `now`, or ask a node for the receipt");
   }
-  const signed = "the intent is signed by its wallet, or by a key that the wallet let sign";
-  const text3 = provenText(file, receipt.id, intent);
-  return { ...report, intent: text3, proved: [accepted, signed], notProved: [...open, notFinal2(report.height)] };
+  let slice;
+  try {
+    slice = verifyConfirmation(file, confirmed, { now });
+  } catch (cause) {
+    throw invalid5("the confirmation does not hold", cause);
+  }
+  if (now >= slice.until) {
+    throw invalid5("the confirmation no longer counts: ask a node for the receipt");
+  }
+  const { id, certificate, epochs } = confirmed;
+  const { epoch, height, number, until } = slice;
+  const proof = { ...sharedFields(confirmed), ...sliceCopies(certificate.body) };
+  const report = {
+    id,
+    batch: "",
+    network: networkHash(file),
+    epoch,
+    height,
+    slice: number,
+    until,
+    ...signedBy(certificate, verifyEpochs(file, epochs).members),
+    proved: [`the committee confirmed this intent in slice ${number} of height ${height}`],
+    notProved: [
+      `that the members of epoch ${epoch} have not been replaced: \`paradox vault status\` shows the current ones`,
+      `that height ${height} is final: ask for the receipt once it is due`
+    ]
+  };
+  return { report, signed: isInAnswer ? { id, confirmed: proof } : proof };
+}
+function verifyProofIn(file, fields, now) {
+  const accepted = objectOf(fields["accepted"]);
+  if (accepted !== void 0) {
+    if ((accepted["proof"] ?? null) === null) {
+      throw unreadable2("it names a height and has no proof");
+    }
+    return acceptance(file, accepted["proof"], true);
+  }
+  if ((fields["slice_body"] ?? null) !== null) {
+    return confirmation(file, fields, false, now);
+  }
+  return objectOf(fields["confirmed"]) ? confirmation(file, fields["confirmed"], true, now) : acceptance(file, fields, false);
+}
+function verifyJsonFile(file, data, now) {
+  const fields = readFields(data);
+  const { report, signed } = verifyProofIn(file, fields, now);
+  const { differing, extra } = compareCopies(fields, { ...signed, intent: null });
+  if (differing.length > 0) {
+    throw invalid5(`the answer beside the receipt: what was signed differs from ${fieldPhrase(differing)}`);
+  }
+  const covered = { ...report, ...extra.length > 0 && { uncovered: extra } };
+  const open = extra.length > 0 ? [`${fieldPhrase(extra)}, which this check does not cover`] : [];
+  if ((fields["intent"] ?? null) === null) {
+    const unknown = "what the intent says: a receipt has only its hash; `paradox intent show` prints its text";
+    return { ...covered, notProved: [...open, unknown, ...report.notProved] };
+  }
+  const isSigned2 = "the intent is signed by its wallet, or by a key that the wallet let sign";
+  const intent = provenText(file, report.id, fields["intent"]);
+  return { ...covered, intent, proved: [...report.proved, isSigned2], notProved: [...open, ...report.notProved] };
 }
 function* verifyArchive(file, data) {
   const blocks = readCar(data);
@@ -14217,11 +14732,11 @@ function* verifyArchive(file, data) {
     notProved: ["that the balances after it are right: `paradox batch verify` computes them from the first height on", notFinal2(report.height)]
   };
 }
-function* proofSteps(file, data) {
+function* proofSteps(file, data, { now } = {}) {
   if (data.length > maxProofBytes) {
     throw unreadable2(`it is larger than ${maxProofBytes >> 20} MiB, which no receipt or batch is`);
   }
-  return mayBeJson(data) ? verifyReceiptFile(file, data) : yield* verifyArchive(file, data);
+  return mayBeJson(data) ? verifyJsonFile(file, data, now) : yield* verifyArchive(file, data);
 }
 
 // node_modules/uqr/dist/index.mjs
