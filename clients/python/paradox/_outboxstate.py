@@ -8,7 +8,7 @@ from typing import Literal
 from ._status import Status
 
 Stage = Literal["new", "uncertain", "refused", "stalled", "barred", "taken", "foreign", "paid", "lost"]
-Renews = tuple[Literal["expired", "dropped", "lost"], ...]
+Renews = tuple[Literal["expired", "dropped", "lost", "fee"], ...]
 Action = Literal[
     "send", "seek", "renew", "sign_new",
     "report", "report_pending", "report_uncertain", "report_foreign", "report_conflict", "report_paid", "report_unpaid",
@@ -54,7 +54,7 @@ class Hint:
 
     says: Literal[
         "unsent", "silence", "held", "settled", "session_over", "expired", "nonce_used", "equivocation", "refusal",
-        "dropped", "stalled", "foreign", "left_over", "unanswered",
+        "dropped", "stalled", "foreign", "left_over", "unanswered", "wrong_fee",
     ]  # fmt: skip
 
 
@@ -129,7 +129,9 @@ def _hint(wish: Wish, hint: Hint) -> Step:
             return replace(wish, stage="stalled"), ["report"]
         case "session_over" if wish.stage != "refused":
             return replace(wish, stage="barred"), ["report"]
-        case "session_over" | "refusal":
+        case "wrong_fee" if "fee" in wish.renews:
+            return _renewed(wish, refused.stage), ["renew"]
+        case "session_over" | "refusal" | "wrong_fee":
             return told_refused, ["report"]
         case "nonce_used" | "equivocation" if wish.cancel and wish.stage == "new":
             return refused, ["report"]

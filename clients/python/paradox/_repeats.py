@@ -10,7 +10,6 @@ from ._moved import look_up
 from ._nonces import slot_of
 from ._proofs import PATIENCE, seek_with_user, user_of
 from ._sender import Sender
-from .errors import IntentError
 from .intent import Intent
 from .outbox import OPENING, Record
 from .sessions import has_same_end, terms_of
@@ -84,21 +83,13 @@ def continued_trade(client: Sender, key: Keypair, record: Record, draft: Intent)
         status = client._status(id, answer)
         if status.state != "dropped":
             return None if status.stalled else last
-    elif last["expires"] > time.time() and _is_free(client, last) and not _has_ended_rate(client, last):
-        return last
+    elif last["expires"] > time.time() and _is_free(client, last):
+        may_be_for_fee = record.stage == "refused" and draft.get("fee") != last.get("fee")
+        return _under_its_nonce(client, key, record, draft) if may_be_for_fee else last
 
     if user := user_of(client, last):
         return next((i for i in record.attempts if i["sig"] == user["sig"]), None)
     return _under_its_nonce(client, key, record, draft) if last["expires"] > time.time() else None
-
-
-def _has_ended_rate(client: Sender, signed: Intent) -> bool:
-    """Reports whether the network file shows that nodes refuse an intent as `fee_raised`."""
-    try:
-        intent.check_fee(client.network, signed)
-    except IntentError as error:
-        return error.code == "fee_raised"
-    return False
 
 
 def _is_free(client: Sender, signed: Intent) -> bool:

@@ -23,6 +23,7 @@ RefusalCode = Literal[
     "self_trade",
     "bad_amount",
     "bad_fee",
+    "fee_raised",
     "unknown_mint",
     "unknown_ask",
     "ask_taken",
