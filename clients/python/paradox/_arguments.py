@@ -58,7 +58,7 @@ def _warn_ignored(field: str, reason: str) -> None:
     warnings.warn(f"the wish's field {field} is ignored: {reason}", stacklevel=5)
 
 
-def _check_number(field: str, value: object) -> None:
+def check_number(field: str, value: object) -> None:
     if isinstance(value, bool) or not isinstance(value, int):
         raise _malformed(field, f"must be an int, not {type(value).__name__}")
 
@@ -108,7 +108,7 @@ def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
         if is_unknown and _is_misnamed(str(name), fields):
             _warn_ignored(str(name), "docs/spec/intent.md lists the fields of an intent")
         if name in _NUMBERS and value:
-            _check_number(name, value)
+            check_number(name, value)
         if name in _TEXTS and value is not False and not isinstance(value, str):
             raise _malformed(name, f"must be a str, not {type(value).__name__}")
 
@@ -126,7 +126,7 @@ def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
     if fields["kind"] == "cancel":
         if "nonce" not in fields:
             raise _malformed("nonce", "is missing; a cancel has the nonce that it withdraws, which Client.cancel finds")
-        _check_number("nonce", fields["nonce"])
+        check_number("nonce", fields["nonce"])
         if fields.get("signer", signer) != signer:
             raise _malformed("signer", f"is {fields['signer']}; only that key can cancel its intents")
     elif fields.get("nonce") and "sig" not in fields:
@@ -141,7 +141,7 @@ def expiry(wish: Intent, lifetime: int | None, default: int, longest: int, now: 
     """
     ends = []
     if lifetime is not None:
-        _check_number("lifetime", lifetime)
+        check_number("lifetime", lifetime)
         ends.append(now + lifetime)
 
     if (end := wish.get("expires")) and "sig" not in wish:

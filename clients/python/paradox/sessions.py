@@ -1,5 +1,6 @@
 """Sessions as a node lists them, and the patience with a node that has not yet decided the slice of one."""
 
+import math
 from dataclasses import dataclass, replace
 from operator import index
 from typing import Any
@@ -102,6 +103,12 @@ def _read_session(s: dict[str, Any]) -> Session:
 def has_prompt_sessions(file: NetworkFile) -> bool:
     """Reports whether a session of a network signs as soon as it is confirmed."""
     return bool(file.fields["params"].get("prompt_sessions"))
+
+
+def window_of(file: NetworkFile) -> int:
+    """Returns the length of a network's window in whole seconds, or 0 if it has none."""
+    params = file.fields["params"]
+    return math.ceil(params["max_wait_ms"] / 1000) if params.get("slice_ms") else 0
 
 
 def lag_pauses(file: NetworkFile) -> tuple[float, ...]:
