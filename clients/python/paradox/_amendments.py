@@ -1,15 +1,18 @@
 """Applies the amendments of a network file to the founders' rules (docs/spec/amendments.md)."""
 
 import re
-from typing import Any
+from typing import Any, NamedTuple
 
 from . import encoding as enc
+from ._fees import EarlierFee, after_change
 from .errors import EncodingError
 
 _MAX_AMENDMENTS = 255
 _MAX_BYTES = 340  # of an amendment in dag-cbor
 _MAX_MINTS = 64
 _MAX_DECIMALS = 18
+_MAX_FEE_BPS = 100
+_NOTICE_MARGIN = 60  # seconds by which an intent can be dated ahead of its height
 _MAX_TIME = 253_402_300_799
 # The numbers that an amendment can raise, with their greatest values.
 _GREATEST = {
@@ -24,6 +27,20 @@ _REFETCH = "fetch the file again from a node"
 _UPGRADE = "it may be a rule of a later release, so upgrade the client"
 
 
+class Rules(NamedTuple):
+    """What the amendments of a file leave."""
+
+    mints: list[dict[str, Any]]
+    params: dict[str, int]
+    fee_bps: int
+    earlier_fees: tuple[EarlierFee, ...]
+
+
+def highest_fee(f: dict[str, Any]) -> int:
+    """Returns the highest rate that an amendment of a file can set, in basis points."""
+    return max(_MAX_FEE_BPS, int(f["fee_bps"]))
+
+
 def hashed_mint(m: dict[str, Any]) -> dict[str, Any]:
     """Returns a mint as dag-cbor has it. A classic one has no program and accepts nothing."""
     return {
@@ -35,10 +52,12 @@ def hashed_mint(m: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def amended(f: dict[str, Any]) -> tuple[list[dict[str, Any]], dict[str, int]]:
-    """Returns the mints and the parameters after all amendments of a file, whose fields stay as they are."""
+def amended(f: dict[str, Any]) -> Rules:
+    """Returns the rules after all amendments of a file, whose fields stay as they are."""
     mints = list(f["mints"])
     numbers = {"version": f["version"], **f["params"]}
+    fee = f["fee_bps"]
+    earlier: tuple[EarlierFee, ...] = ()
     height = 0
     time = f["time"]
 
@@ -48,7 +67,7 @@ def amended(f: dict[str, Any]) -> tuple[list[dict[str, Any]], dict[str, int]]:
 
     for k, adoption in enumerate(listed):
         at = f"amendments[{k}]"
-        _check_keys(at, adoption, {"height", "time", "mint", *_GREATEST})
+        _check_keys(at, adoption, {"height", "time", "mint", "fee_bps", "notice", *_GREATEST})
         height = _number(f"{at}.height", adoption.get("height"), height + 1, 2**63 - 1)
         time = _number(f"{at}.time", adoption.get("time"), time, _MAX_TIME)
 
@@ -60,11 +79,34 @@ def amended(f: dict[str, Any]) -> tuple[list[dict[str, Any]], dict[str, int]]:
             mints.append(_added_mint(f"{at}.mint", adoption["mint"], mints))
             changes["mint"] = hashed_mint(mints[-1])
 
+        rate, notice = _fee_change(at, adoption, f, fee)
+        if rate != fee:
+            earlier = after_change(earlier, fee, rate, time + notice)
+            fee = rate
+            changes |= {"fee_bps": rate, "notice": notice or None}
+
         if not changes or len(enc.encode_cbor(changes)) > _MAX_BYTES:
             raise _invalid(at, f"changes nothing, or has more than {_MAX_BYTES} bytes")
 
     del numbers["version"]
-    return mints, numbers
+    return Rules(mints, numbers, fee, earlier)
+
+
+def _fee_change(at: str, adoption: dict[str, Any], f: dict[str, Any], current: int) -> tuple[int, int]:
+    """Returns the rate after an amendment, and the seconds for which lower ones stay valid."""
+    rate = current
+    if "fee_bps" in adoption:
+        rate = _number(f"{at}.fee_bps", adoption["fee_bps"], 0, highest_fee(f))
+        if rate == current:
+            raise _invalid(f"{at}.fee_bps", f"is {rate} already")
+
+    notice = adoption.get("notice", 0)
+    if rate > current:
+        least = f["withdraw_delay"] + f["max_age"]["default"] + _NOTICE_MARGIN
+        return rate, _number(f"{at}.notice", notice, least, _MAX_TIME)
+    if notice != 0:
+        raise _invalid(f"{at}.notice", "is set, but the fee does not rise")
+    return rate, 0
 
 
 def _added_mint(at: str, listed: dict[str, Any], others: list[dict[str, Any]]) -> dict[str, Any]:

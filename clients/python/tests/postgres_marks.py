@@ -37,3 +37,11 @@ class Rows(WithAStore):
         self.assertEqual(self.marks(), [(f"outbox {FILE.hash}", b"old", NEVER)])
         self.send(self.start(), "second prize")
         self.want_paid(2)
+
+    def test_pruning_spares_the_payments_of_subscriptions(self) -> None:
+        client, kept = self.start(), f"subscription {WALLET.address} 1"
+        for reference in kept, "subscription 7":
+            self.send(client, reference)
+        ageing = "UPDATE paradox.wishes SET expires = 1, written = '2020-01-01' WHERE outbox = %s"
+        connection().execute(ageing, [self.place])
+        self.assertEqual((client.outbox.prune(days=1), len(client.outbox.attempts(kept))), (1, 1))

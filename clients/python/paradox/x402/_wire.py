@@ -13,6 +13,7 @@ import httpx
 from x402.http.clients.httpx import PaymentError as UpstreamError
 
 from .. import intent
+from .._fees import fee_at
 from ..errors import IntentError, ParadoxError
 
 # The longest PAYMENT-SIGNATURE header, and the longest body that is sold or bought, which both sides hold in memory.
@@ -92,7 +93,7 @@ def final_of(network: intent.Network, ceiling: Payment, amount: int) -> intent.I
 
     Several rates can give the ceiling's fee. It takes the oldest, which a seller with an older file knows too."""
     i = ceiling.intent
-    fitting = (bps for bps in network.rates(i["expires"]) if intent.fee_at(bps, i["amount"]) == i.get("fee", 0))
+    fitting = (bps for bps in network.rates(i["expires"]) if fee_at(bps, i["amount"]) == i.get("fee", 0))
     return next((_final_at(bps, ceiling, amount) for bps in fitting), None)
 
 
@@ -112,7 +113,7 @@ def read_final(network: intent.Network, ceiling: Payment, amount: int, signature
 def _final_at(bps: int, ceiling: Payment, amount: int) -> intent.Intent:
     """The network takes only one of a ceiling and its final payment, because they share a nonce."""
     terms = {name: value for name, value in ceiling.intent.items() if name not in ("fee", "sig")}
-    fee = intent.fee_at(bps, amount)
+    fee = fee_at(bps, amount)
     return terms | {"amount": amount, "memo": final_memo(ceiling)} | ({"fee": fee} if fee else {})
 
 
