@@ -63,6 +63,11 @@ python: build clients/python/.venv/made ## the Python package in clients/python:
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SIGNED_CLIENT=python $(SIGNED)
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" REFUSAL_CLIENT=python $(REFUSALS)
 
+.PHONY: python-periods
+x402: python-periods
+python-periods: build clients/python/.venv/made ## Python's budgets and subscriptions through real periods of a minute
+	PYTHONPATH=clients/python:clients/python/tests clients/python/.venv/bin/python -B -m unittest live_periods
+
 x402: build js-build clients/python/.venv/made $(NEXT)/node_modules/.package-lock.json ## the tables of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose), and CALLS=2000 calls with kills (SEED=1)
 	NEXT_TELEMETRY_DISABLED=1 node $(NEXT)/node_modules/next/dist/bin/next build $(NEXT)
 	node --test --test-reporter=spec --test-concurrency=1 $(addprefix clients/js/test/x402/,table.js metered.js kills.js)
@@ -74,7 +79,7 @@ postgres-deps: build js-build clients/python/.venv/made clients/js/test/postgres
 
 postgres-quick: postgres-deps ## the stores in Debian's PostgreSQL, behind PgBouncer: workers that freeze, errors, x402 and workerd
 	.ci/postgres node --test --test-reporter=spec --test-concurrency=2 clients/js/test/postgres/*.test.js
-	PYTHONPATH=clients/python:clients/python/tests .ci/postgres clients/python/.venv/bin/python -B -m unittest test_new_outbox test_paid_once test_repeats postgres_marks
+	PYTHONPATH=clients/python:clients/python/tests .ci/postgres clients/python/.venv/bin/python -B -m unittest test_new_outbox test_paid_once test_repeats postgres_marks test_fees test_budgets test_subscriptions
 
 postgres: postgres-quick ## make postgres-quick, and the payment scenarios and a node that lies on those stores
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=js,python .ci/postgres $(SCENARIOS)

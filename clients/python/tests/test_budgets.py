@@ -108,8 +108,7 @@ class Budgets(WithBudgets):
             self.assertRaisesRegex(IntentError, f"{name} .*set_budget", client.sign, WALLET, SESSION | {name: value})
         self.assertEqual(client.sign(WALLET, SESSION)["actions"], ["cancel", "pay"])
 
-    def test_a_refused_opening_of_the_last_release_keeps_its_nonce_with_or_without_cancel(self) -> None:
-        # The last release names only some openings by their content, so today's stands in for its other references.
+    def test_a_refused_opening_keeps_its_nonce_whether_or_not_it_has_cancel(self) -> None:
         for actions in ["pay"], ["cancel", "pay"]:
             self.lose()
             client = self.start()

@@ -7,6 +7,8 @@ from ._wire import Payment, PaymentError
 
 # The refusals that are the seller's own trouble, which no other payment would help.
 OUTAGES = ("unexpected_error", "settlement_pending")
+# The refusals whose remedy the offer's `error` names too, because no other field reaches the payer before a run.
+_EXPLAINED = ("wrong_realm", "bad_fee", "fee_raised")
 
 
 class Bill(PaymentError):
@@ -27,7 +29,7 @@ def refusal_of(error: Exception) -> PaymentError:
 
 def reason_of(refusal: PaymentError) -> str:
     """Returns the `error` of the offer that accompanies a refusal."""
-    return str(refusal) if refusal.code == "wrong_realm" else refusal.code
+    return str(refusal) if refusal.code in _EXPLAINED else refusal.code
 
 
 def outcome_of(network: str, order: Payment | None, end: Payment | PaymentError | None) -> dict[str, Any]:
