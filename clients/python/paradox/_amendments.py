@@ -12,6 +12,7 @@ _MAX_BYTES = 340  # of an amendment in dag-cbor
 _MAX_MINTS = 64
 _MAX_DECIMALS = 18
 _MAX_FEE_BPS = 100
+_MAX_FURTHER_NOTICE = 90 * 86_400  # seconds
 _NOTICE_MARGIN = 60  # seconds by which an intent can be dated ahead of its height
 _MAX_TIME = 253_402_300_799
 # The numbers that an amendment can raise, with their greatest values.
@@ -103,7 +104,7 @@ def _fee_change(at: str, adoption: dict[str, Any], f: dict[str, Any], current: i
     notice = adoption.get("notice", 0)
     if rate > current:
         least = f["withdraw_delay"] + f["max_age"]["default"] + _NOTICE_MARGIN
-        return rate, _number(f"{at}.notice", notice, least, _MAX_TIME)
+        return rate, _number(f"{at}.notice", notice, least, least + _MAX_FURTHER_NOTICE)
     if notice != 0:
         raise _invalid(f"{at}.notice", "is set, but the fee does not rise")
     return rate, 0

@@ -89,9 +89,10 @@ def has_same_end(first: Intent, again: Intent) -> bool:
 
 
 def _read_standing(s: dict[str, Any]) -> Session:
-    times = {"start": index(s["start"]), "renews": index(s["renews"]) if "renews" in s else None}
-    terms = {"nonce": int(s["nonce"]), "period": s.get("period"), "payees": tuple(s.get("payees", ()))}
-    return replace(_read_session(s), **terms, **times)
+    return replace(
+        _read_session(s), nonce=int(s["nonce"]), period=s.get("period"), payees=tuple(s.get("payees", ())),
+        start=index(s["start"]), renews=index(s["renews"]) if "renews" in s else None,
+    )  # fmt: skip
 
 
 def _read_session(s: dict[str, Any]) -> Session:

@@ -18,8 +18,8 @@ WEEK = 7 * 86_400
 
 def file_with_fee(bps: int, time: float) -> str:
     """Returns the network file after an amendment of the fee at some time."""
-    amendment = {"height": 1, "time": int(time), "fee_bps": bps} | ({"notice": WEEK} if bps > FOUNDED["fee_bps"] else {})
-    return json.dumps(FOUNDED | {"amendments": [amendment]})
+    notice = {"notice": WEEK} if bps > FOUNDED["fee_bps"] else {}
+    return json.dumps(FOUNDED | {"amendments": [{"height": 1, "time": int(time), "fee_bps": bps, **notice}]})
 
 
 @dataclass
@@ -72,7 +72,8 @@ class BudgetBook(Book):
             return "unknown_session"
         if i["kind"] == "pay" and i["to"] not in budget.terms.get("payees", [i["to"]]):
             return "action_not_allowed"
-        return "over_budget" if i["kind"] == "pay" and budget.used(now) + cost_of(i) > budget.terms["max_volume"] else ""
+        is_over = i["kind"] == "pay" and budget.used(now) + cost_of(i) > budget.terms["max_volume"]
+        return "over_budget" if is_over else ""
 
     def advance(self, now: float) -> None:
         for id, entry in self.having("accepted").items():

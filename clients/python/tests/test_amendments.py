@@ -57,6 +57,36 @@ class Files(unittest.TestCase):
                 self.assertRaisesRegex(EncodingError, re.escape(f": {case['field']} "), amended, case["amendments"])
 
 
+class Fees(unittest.TestCase):
+    TIME = VECTORS["file"]["time"]
+    LEAST = VECTORS["file"]["withdraw_delay"] + VECTORS["file"]["max_age"]["default"] + 60
+
+    def after(self, *changes: dict[str, int]) -> NetworkFile:
+        return amended([{"height": k + 1, "time": self.TIME + k, **change} for k, change in enumerate(changes)])
+
+    def test_a_raise_ends_the_lower_rates_and_shortens_no_notice(self) -> None:
+        week, first = 7 * 86_400, VECTORS["file"]["fee_bps"]
+        changes = [{"fee_bps": 30, "notice": week}, {"fee_bps": 100, "notice": self.LEAST}]
+        network = self.after(*changes).network
+        self.assertEqual(network.rates(self.TIME + 1 + self.LEAST), [first, 30, 100])
+        self.assertEqual(network.rates(self.TIME + week), [first, 100])
+        self.assertEqual(network.rates(self.TIME + week + 1), [100])
+        self.assertEqual(self.after(*changes, {"fee_bps": 0}).network.rates(2**62), [first, 30, 100, 0])
+
+    def test_a_change_keeps_its_bounds(self) -> None:
+        for field, change in [
+            ("fee_bps", {"fee_bps": 101, "notice": self.LEAST}),
+            ("fee_bps", {"fee_bps": VECTORS["file"]["fee_bps"]}),
+            ("fee_bps", {"fee_bps": -1}),
+            ("notice", {"fee_bps": 30}),
+            ("notice", {"fee_bps": 30, "notice": self.LEAST - 1}),
+            ("notice", {"fee_bps": 0, "notice": self.LEAST}),
+            ("notice", {"notice": self.LEAST}),
+        ]:
+            with self.subTest(change):
+                self.assertRaisesRegex(EncodingError, rf"\]\.{field} ", self.after, change)
+
+
 class OlderFile(unittest.TestCase):
     def test_an_entry_in_the_added_mint_is_left_out(self) -> None:
         self.assertEqual([b.mint for b in Ahead().balances(PAYEE).values()], [V["intent"]["mint"]])

@@ -82,12 +82,11 @@ class Budgets(WithBudgets):
 
         self.world.sleep(4)
         with mock.patch.object(self.node, "nonces", return_value={"floor": "6", "next": "7"}):
-            self.assertEqual(self.sign()["nonce"], 1)
-            self.book.entries.clear()
             for k, terms in enumerate([{"payees": "anyone"}, {"period": "week"}, {"lifetime": HOUR}]):
                 with mock.patch.object(self.node, "admit", return_value={"code": "no_entry"}) as admit:
                     self.assertRaises(IntentError, self.sign, **terms)
                 self.assertEqual(admit.call_args.args[0]["nonce"], 7 + k, f"the nonce of other terms, {terms}")
+            self.assertEqual(self.sign()["nonce"], 1)
 
     def test_a_refused_reference_goes_to_no_other_key_and_settles_once_after_the_renewal(self) -> None:
         self.set()
@@ -132,11 +131,11 @@ class Budgets(WithBudgets):
         spent = {"mint": MINT, "max_volume": "5", "used": "5", "expires": self.world.now + DAY, "actions": ["pay"]}
         ordinary = [spent | {"key": key} for key in keys]
         standing = [session | {"nonce": "1", "start": 1, "mint": PLAYER.address} for session in ordinary]
-        pending = [{"id": "", "key": keys[1]}]
+        pending = {"pending_standing_sessions": [{"id": "", "key": keys[1]}]}
 
         for want, lists in [
             ([], {"standing_sessions": standing}),
-            ([keys[2]], {"sessions": ordinary, "standing_sessions": standing[:1], "pending_standing_sessions": pending}),
+            ([keys[2]], {"sessions": ordinary, "standing_sessions": standing[:1], **pending}),
         ]:
             self.book.entries.clear()
             client = self.start()

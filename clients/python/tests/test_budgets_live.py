@@ -80,7 +80,8 @@ class Calls(Market):
 
     async def test_both_sides_check_the_payee_and_what_is_left(self) -> None:
         await self.set_budget("0.01")
-        for code, path, payees in ("over_budget", "/upto", None), ("action_not_allowed", "/exact", [self.agent.address]):
+        unlisted = "action_not_allowed", "/exact", [self.agent.address]
+        for code, path, payees in ("over_budget", "/upto", None), unlisted:
             if payees:
                 await self.set_budget("0.01", payees)
             self.payments.clear()

@@ -11,7 +11,7 @@ from typing import Any
 from unittest import mock
 
 from budget_world import FOUNDED, WithBudgets
-from lives.book import FILE, PLAYER, WALLET
+from lives.book import FILE, PLAYER, WALLET, Entry
 from lives.seeds import seeds
 from paradox import Charge, Client, IntentError, Keypair, Outbox, ParadoxError, Plan, Subscriptions, parse_network
 from paradox._charges import last_payment, next_term, term_of
@@ -141,6 +141,14 @@ class Charges(WithBudgets):
         paid = self.charge()
         with mock.patch.object(self.node, "get", side_effect=AssertionError("a request")):
             self.assertEqual(self.charge(), paid)
+
+    def test_a_withdrawn_receipt_does_not_count(self) -> None:
+        self.approve()
+        client = self.start()
+        paid = client.wait(self.charge().id).id
+        self.book.entries[paid] = Entry(self.book.entries[paid].signed, "dropped")
+        client.status(paid)
+        self.assertEqual(self.state(), "waiting payment")
 
     def test_a_new_approval_takes_nothing_before_the_paid_time_ends(self) -> None:
         self.approve()

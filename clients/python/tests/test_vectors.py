@@ -84,7 +84,7 @@ class Intents(unittest.TestCase):
         spec = load("docs/spec/vectors/intent.json")
         net = network_of(spec["network"])
         for v in spec["wire"]:
-            self.refuses({"field": "", **v}, lambda v=v: admit(net, intent.decode(bytes.fromhex(v["wire"]))))
+            self.refuses({"field": "", **v}, lambda v=v: intent.verify(net, intent.decode(bytes.fromhex(v["wire"]))))
         signed = [intent.decode(bytes.fromhex(v["wire"])) for v in self.vectors["valid"]]
         self.assertEqual(intent.encode_list(signed).hex(), spec["list"])
         self.assertEqual(intent.decode_list(bytes.fromhex(spec["list"])), signed)
