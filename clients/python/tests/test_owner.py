@@ -14,10 +14,10 @@ class SpareApprovals(unittest.TestCase):
         now = int(time.time())
         spent = [Session(f"key {k}", "mint", 10, 10, now + 3600, ("pay",), False, "") for k in range(16)]
         later = [*spent[1:], dataclasses.replace(spent[0], key="game", used=0)]
-        owner = _owner.Owner(mock.Mock(submit=lambda _: ["revoke"]), mock.Mock())
+        owner = _owner.Owner(mock.Mock(submit=lambda _: ["revoke"], _ask=lambda _: {}), mock.Mock())
 
         with (
-            mock.patch.object(_owner.Owner, "_changes", side_effect=[(spent, [], []), (later, [], [])]),
+            mock.patch.object(_owner.Owner, "changes", side_effect=[(spent, [], []), (later, [], [])]),
             mock.patch.object(_owner.Owner, "_settles"),
             mock.patch.object(_owner, "state_of", return_value=""),
             self.assertRaisesRegex(_owner.WithheldError, "session_exists"),
@@ -32,6 +32,6 @@ class RepeatedOpenings(unittest.TestCase):
         opens = [_owner.Shown(Status("id", "pending"), first)]
         owner = _owner.Owner(mock.Mock(), mock.Mock())
 
-        with mock.patch.object(_owner.Owner, "_changes", return_value=([], opens, [])):
+        with mock.patch.object(_owner.Owner, "changes", return_value=([], opens, [])):
             for later, want in ((3599, first), (3600, None)):
                 self.assertEqual(owner.repeated({**first, "created": later, "expires": later + 3600}), want)
