@@ -1,15 +1,18 @@
-"""Real periods of a minute, which `make python-periods` waits for."""
+"""Real periods of a minute and a real amendment, which `make python-periods` waits for."""
 
 import collections
+import contextlib
 import itertools
+import json
 import secrets
 import subprocess
 import sys
 import time
 
 import test_live
-from paradox import Client, IntentError, Keypair, Outbox, Plan, ReferenceConflictError, Subscriptions, read_network
+from paradox import Client, Keypair, Outbox, Plan, Subscriptions, parse_network, read_network
 from paradox._charges import term_of
+from paradox.errors import IntentError, ParadoxError, ReferenceConflictError
 from test_subscriptions import key_of
 
 PLAN = Plan("TUSD", "1", "minute")
@@ -85,6 +88,29 @@ class Minutes(test_live.OnANetwork):
             send(agent, job)
         paid = collections.Counter(payment.intent["memo"] for payment in client.payments(shop))
         self.assertEqual(paid, {f"job {k}": 1 for k in range(job + 1)})
+
+    def test_a_reference_a_shop_and_a_subscription_outlast_a_real_raise_of_the_fee(self) -> None:
+        old, payer, shop = self.client, self.wallet("payer", 20), self.wallet("shop", 1).address
+        secret, plan = secrets.token_urlsafe(32), Plan("TUSD", "3", "day")
+        key = key_of(Subscriptions(old, secret=secret, to=shop).create(7, plan))
+        old.wait(old.set_budget(payer, key, "TUSD", "3.03", period="day", payees=[shop]))
+        paid = old.wait(old.send(payer, shop, "TUSD", "1", reference="before"))
+
+        self.paradox("testnet", "amend", "--home", self.home, "--fee-bps", "100", "--notice", "168h")
+        end, file = time.monotonic() + test_live.DEADLINE, old.file
+        while file.network.fee_bps != 100:
+            self.assertLess(time.monotonic(), end, "the node serves no new file")
+            time.sleep(0.2)
+            with contextlib.suppress(OSError, ParadoxError):  # It starts again.
+                file = parse_network(json.dumps(old._ask("/network.json")))
+
+        new = Client(old.node, file, outbox=old.outbox)
+        self.assertEqual(new.send(payer, shop, "TUSD", "1", reference="before").id, paid.id)
+        new.wait(new.send(payer, shop, "TUSD", "2", reference="after"))
+        new.wait(Subscriptions(new, secret=secret, to=shop).charge(7, plan).id)
+        self.await_payments(shop, 3)
+        fees = [payment.intent["fee"] for payment in old.payments(shop)]
+        self.assertEqual(fees, [30_000, 20_000, old.network.fee(10**6)])
 
 
 if __name__ == "__main__":

@@ -51,6 +51,13 @@ class Files(unittest.TestCase):
             mints = tuple(Mint(m["mint"], m["symbol"], m["decimals"]) for m in adoption["mints"])
             self.assertEqual((file.hash, file.network.mints, file.params), (VECTORS["hash"], mints, adoption["params"]))
 
+    def test_each_adoption_gives_its_rates(self) -> None:
+        for adoption in VECTORS["adoptions"]:
+            network = parse_network(json.dumps(adoption["file"])).network
+            want = {(rate["bps"], rate.get("ends")) for rate in adoption.get("earlier_rates") or ()}
+            got = {(rate.bps, rate.until) for rate in network.earlier_fees if rate.bps != network.fee_bps}
+            self.assertEqual((network.fee_bps, got), (adoption["fee_bps"], want))
+
     def test_a_list_that_breaks_a_bound_is_refused_by_its_field(self) -> None:
         for case in VECTORS["refused"]:
             with self.subTest(case["why"]):
