@@ -64,6 +64,11 @@ python: build clients/python/.venv/made ## the Python package in clients/python:
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SIGNED_CLIENT=python $(SIGNED)
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" REFUSAL_CLIENT=python $(REFUSALS)
 
+.PHONY: python-periods
+x402: python-periods
+python-periods: build clients/python/.venv/made ## Python's budgets and subscriptions through real periods of a minute
+	PYTHONPATH=clients/python:clients/python/tests clients/python/.venv/bin/python -B -m unittest live_periods
+
 OLDEST = clients/python/.venv/oldest
 
 $(OLDEST)/made: clients/python/requirements-oldest.txt clients/python/.venv/made
@@ -83,7 +88,7 @@ postgres-deps: build js-build clients/python/.venv/made clients/js/test/postgres
 
 postgres-quick: postgres-deps ## the stores in Debian's PostgreSQL, behind PgBouncer: workers that freeze, errors, x402 and workerd
 	.ci/postgres node --test --test-reporter=spec --test-concurrency=2 clients/js/test/postgres/*.test.js
-	PYTHONPATH=clients/python:clients/python/tests .ci/postgres clients/python/.venv/bin/python -B -m unittest test_new_outbox test_paid_once test_repeats postgres_marks
+	PYTHONPATH=clients/python:clients/python/tests .ci/postgres clients/python/.venv/bin/python -B -m unittest test_new_outbox test_paid_once test_repeats postgres_marks test_fees test_budgets test_subscriptions
 
 postgres: postgres-quick ## make postgres-quick, and the payment scenarios and a node that lies on those stores
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=js,python .ci/postgres $(SCENARIOS)

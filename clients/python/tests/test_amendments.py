@@ -51,10 +51,47 @@ class Files(unittest.TestCase):
             mints = tuple(Mint(m["mint"], m["symbol"], m["decimals"]) for m in adoption["mints"])
             self.assertEqual((file.hash, file.network.mints, file.params), (VECTORS["hash"], mints, adoption["params"]))
 
+    def test_each_adoption_gives_its_rates(self) -> None:
+        for adoption in VECTORS["adoptions"]:
+            network = parse_network(json.dumps(adoption["file"])).network
+            want = {(rate["bps"], rate.get("ends")) for rate in adoption.get("earlier_rates") or ()}
+            got = {(rate.bps, rate.until) for rate in network.earlier_fees if rate.bps != network.fee_bps}
+            self.assertEqual((network.fee_bps, got), (adoption["fee_bps"], want))
+
     def test_a_list_that_breaks_a_bound_is_refused_by_its_field(self) -> None:
         for case in VECTORS["refused"]:
             with self.subTest(case["why"]):
                 self.assertRaisesRegex(EncodingError, re.escape(f": {case['field']} "), amended, case["amendments"])
+
+
+class Fees(unittest.TestCase):
+    TIME = VECTORS["file"]["time"]
+    LEAST = VECTORS["file"]["withdraw_delay"] + VECTORS["file"]["max_age"]["default"] + 60
+
+    def after(self, *changes: dict[str, int]) -> NetworkFile:
+        return amended([{"height": k + 1, "time": self.TIME + k, **change} for k, change in enumerate(changes)])
+
+    def test_a_raise_ends_the_lower_rates_and_shortens_no_notice(self) -> None:
+        week, first = 7 * 86_400, VECTORS["file"]["fee_bps"]
+        changes = [{"fee_bps": 30, "notice": week}, {"fee_bps": 100, "notice": self.LEAST}]
+        network = self.after(*changes).network
+        self.assertEqual(network.rates(self.TIME + 1 + self.LEAST), [first, 30, 100])
+        self.assertEqual(network.rates(self.TIME + week), [first, 100])
+        self.assertEqual(network.rates(self.TIME + week + 1), [100])
+        self.assertEqual(self.after(*changes, {"fee_bps": 0}).network.rates(2**62), [first, 30, 100, 0])
+
+    def test_a_change_keeps_its_bounds(self) -> None:
+        for field, change in [
+            ("fee_bps", {"fee_bps": 101, "notice": self.LEAST}),
+            ("fee_bps", {"fee_bps": VECTORS["file"]["fee_bps"]}),
+            ("fee_bps", {"fee_bps": -1}),
+            ("notice", {"fee_bps": 30}),
+            ("notice", {"fee_bps": 30, "notice": self.LEAST - 1}),
+            ("notice", {"fee_bps": 0, "notice": self.LEAST}),
+            ("notice", {"notice": self.LEAST}),
+        ]:
+            with self.subTest(change):
+                self.assertRaisesRegex(EncodingError, rf"\]\.{field} ", self.after, change)
 
 
 class OlderFile(unittest.TestCase):
