@@ -40,6 +40,15 @@ agent: build js-packages ## docs/build/agents.md on a testnet: an agent pays for
 	@echo "This takes a minute or two, and prints its output at the end."
 	@node --test-reporter=dot clients/js/test/agent-guide.test.js
 
+.PHONY: agent-long agent-bench
+x402: agent-long
+agent-long: build js-build clients/js/test/agent/openai/.venv/made ## the agent's wallet on the oldest SDK, under OpenAI's Agents SDK, and in CALLS=2000 calls with kills (SEED=1)
+	WALLET_SDK=oldest node --test --test-reporter=spec clients/js/test/agent-wallet.test.js
+	node --test --test-reporter=spec clients/js/test/agent/long.js
+
+agent-bench: build js-build ## the processor time of the agent's wallet beside 100 and 10,000 purchases (needs Linux)
+	node clients/js/test/agent/cost.js
+
 game-life: build js-build svm-deps tools/js/node_modules/.package-lock.json $(CHROMIUM) ## the game at its limits, after an upgrade, cashing out on the Solana VM, and over MATCHES=2000 matches (SEED=1)
 	tools/js/node_modules/.bin/prettier --check clients/js/examples/game clients/js/examples/sponsor
 	CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec --test-concurrency=1 clients/js/test/game/*.test.js

@@ -1,109 +1,61 @@
-// The command paradox-agent-wallet on a real network, with the official SDK's client as its host. The session's use shows what was charged.
+// The command paradox-agent-wallet on a real network, with the official SDK's clients as its hosts. The session's use shows what was charged.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test as unbounded } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-import { Client } from '@modelcontextprotocol/sdk/client/index.js';
-import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
-import { createParadoxClient } from '@phantom-paradox/client';
-import { readKeypairFile } from '@phantom-paradox/client/node';
-
 import { readConfig } from '../packages/x402/dist/wallet/config.js';
-import { Shop, listen } from './agent/shop.js';
-import { deadline, startNetwork } from './network.js';
+import { buyThroughKills } from './agent/kills.js';
+import { listen } from './agent/shop.js';
+import { Stage, assertFails, command, goodsOf, ticketIn, words } from './agent/stage.js';
+import { deadline } from './network.js';
 
 const bounded = { timeout: deadline };
 const test = (name, run) => unbounded(name, bounded, run);
 const path = (name) => fileURLToPath(new URL(name, import.meta.url));
-const command = path('../packages/x402/dist/wallet/main.js');
 
 // What a call of `fixed` and one of `metered` at 3000 base units take from the session, with the fee.
 const fixedCost = 1001n;
 const meteredCost = 3003n;
 
-let net, client, owner, till, shop, keys, first, second;
+const stage = new Stage();
+let net, client, owner, till, shop, small, first, second;
 let redirected = 0;
 const others = {};
-const stops = [];
 
 before(async () => {
-  net = await startNetwork(['--members', '1', '--observers', '0', '--window', '2s', '--prompt-sessions']);
-  const config = { network: net.file, nodes: net.nodes, pollInterval: 20 };
-  client = createParadoxClient(config);
-  [owner, till] = await Promise.all([net.fundedWallet('owner', 10), net.fundedWallet('till', 1)]);
-  for (const { signer } of [owner, till]) await until(async () => (await client.wallet(signer.address)).entries[0]?.spendable > 0n);
-  keys = { ample: await openSession('ample', '1'), small: await openSession('small', '0.0025') };
+  await stage.open();
+  ({ net, client, owner, till, shop } = stage);
+  small = await stage.openSession('small', '0.0025');
 
-  shop = await Shop.open(config, till.signer.address);
-  shop.otherMint = net.file.mints.find(({ symbol }) => symbol !== 'TUSD').mint;
   const target = await listen((_, response) => response.end(`${++redirected}`));
   others.moved = await listen((request, response) => request.url === '/mcp' ? response.writeHead(307, { location: target.url }).end() : response.end());
   others.silent = await listen(() => {});
-  stops.push(shop.close, shop.seller.close, target.close, others.moved.close, others.silent.close);
-  [first, second] = await Promise.all([start(), start()]);
+  stage.stops.push(target.close, others.moved.close, others.silent.close);
+
+  // The impostors are the shop, listed with another payee than it asks for.
+  const changes = {
+    seller: [stage.listing('shop', '/mcp'), stage.listing('current', '/current'), stage.listing('impostor', '/mcp', small.address), stage.listing('moved', others.moved.url)],
+    api: [stage.listing('web', '/v1'), stage.listing('web-impostor', '/v1', small.address)],
+  };
+  [first, second] = await Promise.all([stage.start(changes, 2026), stage.start(changes, 2025)]);
 }, bounded);
 
-after(async () => {
-  await Promise.all(stops.map((stop) => stop()));
-  await net?.stop();
-}, bounded);
+after(() => stage.close(), bounded);
 
-/** Polls between requests to a node, each of which takes a round trip. */
-async function until (holds) {
-  while (!await holds()) await client.clocks();
-}
-
-async function openSession (name, maxVolume) {
-  const file = join(net.directory, `${name}.json`);
-  await net.paradox('wallet', 'new', '--key', file);
-  const { address } = await readKeypairFile(file);
-  const { id } = await client.openSession({ signer: owner.signer, key: address, mint: 'TUSD', maxVolume, actions: ['pay', 'cancel'], lifetime: 3600 });
-  await client.waitForSession(id);
-  return { file, address };
-}
-
-/** Returns the wallet's command line. The seller `impostor` is the shop, listed with another payee than it asks for. */
-function flags (changes = {}) {
-  const values = {
-    network: join(net.home, 'network.json'), node: net.nodes[0], wallet: owner.signer.address, key: keys.ample.file, 'max-price': '0.01 TUSD', wait: '170',
-    seller: [`shop,${shop.url},${till.signer.address}`, `impostor,${shop.url},${keys.small.address}`, `moved,${others.moved.url},${till.signer.address}`],
-    ...changes,
-  };
-  return Object.entries(values).flatMap(([flag, value]) => [value ?? []].flat().flatMap((one) => [`--${flag}`, one]));
-}
-
-/** Starts a copy of the wallet under a host. */
-async function start (changes) {
-  const transport = new StdioClientTransport({ command: process.execPath, args: [command, ...flags(changes)], stderr: 'ignore' });
-  const host = new Client({ name: 'host', version: '1' });
-  await host.connect(transport);
-
-  const closed = new Promise((resolve) => { host.onclose = resolve; });
-  const kill = () => {
-    if (transport.pid !== null) process.kill(transport.pid, 'SIGKILL');
-    return closed;
-  };
-  stops.push(kill);
-  return { host, transport, kill, call: (name, args, options) => host.callTool({ name, arguments: args }, undefined, { timeout: deadline, ...options }) };
-}
-
-const used = async (key = keys.ample) => (await client.sessions(owner.signer.address)).find((session) => session.key === key.address).used;
-const words = (result) => result.content.map(({ text }) => text).join('\n');
+const flags = (changes) => stage.flags(changes);
+const used = (key) => stage.used(key);
 const runsOf = (question) => shop.runs.filter((run) => run === question).length;
-const keptAnswers = () => readdirSync(`${keys.ample.file}.journal/answers`, { recursive: true }).filter((name) => name.endsWith('answer')).length;
+const run = (file, args, options) => promisify(execFile)(process.execPath, [file, ...args], { timeout: deadline, ...options });
 
-function goodsOf (result) {
-  assert.ok(!result.isError, `got the error "${words(result)}", want an answer`);
-  return result.structuredContent.goods;
-}
-
-function assertFails (result, pattern) {
-  assert.equal(result.isError, true, `got "${words(result)}", want an error`);
-  assert.match(words(result), pattern);
+/** Returns the ticket of the call that stops an equal one. */
+async function stopOf (wallet, name, args) {
+  const result = await wallet.call(name, args);
+  assertFails(result, /^Nothing was charged, because an equal call from 20\d\d-.* has not received its result/);
+  return ticketIn(result);
 }
 
 /** Runs a scenario, and checks what it has taken from the session. */
@@ -152,92 +104,144 @@ test('copies buy different answers at once', () => charging(8n * meteredCost, as
   assert.equal(new Set((await Promise.all(calls)).map(goodsOf)).size, 8);
 }));
 
-test('repeats of a running call share its payment, in any copy and with any order of arguments', () => charging(meteredCost, async () => {
-  const release = await giveUp(first, 'shop__metered', { question: 'slow', price: '3000' });
-  const joined = shop.nextPayment();
-  const repeats = [first, second].map((wallet) => wallet.call('shop__metered', { price: '3000', question: 'slow' }));
-  await joined;
-  await first.host.ping();
+test('equal calls at once are separate purchases, in one copy and in two', () => charging(4n * fixedCost, async () => {
+  const { release } = shop.hold('sandbox');
+  const calls = [first, first, first, second].map((wallet) => wallet.call('current__fixed', { question: 'sandbox' }));
+  await stage.until(() => runsOf('sandbox') === 4);
   release();
-
-  assert.equal(new Set((await Promise.all(repeats)).map(goodsOf)).size, 1);
-  assert.equal(runsOf('slow'), 1);
+  assert.equal(new Set((await Promise.all(calls)).map(goodsOf)).size, 4);
 }));
 
-test('a call that the wallet was killed in is paid once, and a paid answer outlives wallet and seller', () => charging(fixedCost + meteredCost, async () => {
-  const doomed = await start();
-  await until(() => keptAnswers() === 0);
+for (const revision of [2025, 2026]) {
+  test(`a call that a host of ${revision} has cancelled stops equal ones until its ticket is used`, () => charging(2n * meteredCost, async () => {
+    const [own, other] = revision === 2026 ? [first, second] : [second, first];
+    const question = `slow ${revision}`;
+    const release = await giveUp(own, 'shop__metered', { question, price: '3000' });
+    const ticket = await stopOf(own, 'shop__metered', { question, price: '3000' });
+    assert.equal(await stopOf(other, 'shop__metered', { price: '3000', question }), ticket);
+    assert.deepEqual((await other.books()).unclaimed.map((call) => [call.ticket, call.tool]), [[ticket, 'shop__metered']]);
+
+    const waiting = [own.result(ticket), other.result(ticket)];
+    await stage.until(async () => (await other.books()).unclaimed.length === 0);
+    release();
+    const results = [...await Promise.all(waiting), await other.result(ticket)];
+    assert.equal(new Set(results.map(goodsOf)).size, 1);
+    results.forEach(({ structuredContent }) => assert.match(structuredContent.wallet_note, /paid 0\.003 TUSD.* The call was made at 20/));
+    assert.equal(runsOf(question), 1);
+
+    assert.notEqual(goodsOf(await other.call('shop__metered', { question, price: '3000' })), goodsOf(results[0]));
+  }));
+}
+
+test('a ticket outlives its wallet, and a paid answer also its seller', () => charging(2n * fixedCost + meteredCost, async () => {
+  const doomed = await stage.start();
+  const { paid } = await first.books();
   (await giveUp(doomed, 'shop__fixed', { question: 'finished' }))();
-  await until(() => keptAnswers() === 1);
-  const release = await giveUp(doomed, 'shop__metered', { question: 'killed', price: '3000' });
+  const finished = await stopOf(doomed, 'shop__fixed', { question: 'finished' });
+  const goods = goodsOf(await doomed.result(finished));
+
+  const calls = { killed: ['shop__metered', { question: 'killed', price: '3000' }], cut: ['web__request', { path: '/ask?question=killed+too' }] };
+  const holds = [shop.hold('killed'), shop.hold('killed too')];
+  const lost = Promise.allSettled(Object.values(calls).map((call) => doomed.call(...call)));
+  await Promise.all(holds.map(({ started }) => started));
   await doomed.kill();
-  release();
-  goodsOf(await first.call('shop__metered', { question: 'killed', price: '3000' }));
+  await lost;
+  holds.forEach(({ release }) => release());
+
+  // Another URL is not shown the payment.
+  const tickets = await Promise.all(Object.values(calls).map((call) => stopOf(first, ...call)));
+  const changed = await stage.start({ seller: stage.listing('shop', '/current') });
+  assertFails(await changed.result(tickets[0]), /entry for the seller has changed/);
+  await changed.kill();
+
+  const results = await Promise.all(tickets.flatMap((ticket) => [first.result(ticket), second.result(ticket)]));
+  assert.deepEqual(results.map((result) => shop.questions.get(goodsOf(result))), ['killed', 'killed', 'killed too', 'killed too']);
+  assert.deepEqual([runsOf('killed'), runsOf('killed too'), (await first.books()).paid - paid], [1, 1, 3]);
 
   shop.isDown = true;
-  const kept = await first.call('shop__fixed', { question: 'finished' }, { timeout: 10_000 }).finally(() => { shop.isDown = false; });
-  assert.match(words(kept), /did not receive it/);
-  assert.deepEqual([runsOf('finished'), runsOf('killed')], [1, 1]);
+  assert.equal(goodsOf(await first.result(finished).finally(() => { shop.isDown = false; })), goods);
+  for (const ticket of ['0123456789abcdef', '../x', '']) assertFails(await first.result(ticket), /no such ticket/);
 }));
 
-test('a host that never cancels is answered before its timeout, and its repeat is not charged', () => charging(fixedCost, async () => {
-  const hasty = await start({ wait: '0.2' });
+test('a host that never cancels gets a ticket before its timeout, and its repeat is not charged', () => charging(fixedCost, async () => {
+  assert.equal((await readConfig(flags({ wait: undefined }))).wait, 3000);
+
+  const hasty = await stage.start({ wait: '0.2' });
   const { started, release } = shop.hold('long');
-  assertFails(await hasty.call('shop__fixed', { question: 'long' }, { timeout: 10_000 }), /Call this tool again/);
+  const early = await hasty.call('shop__fixed', { question: 'long' });
+  assertFails(early, /^The call is still running/);
+  assert.equal(await stopOf(hasty, 'shop__fixed', { question: 'long' }), ticketIn(early));
+
+  // The wallet finishes the purchase after its host has left.
   await started;
+  const closed = hasty.host.close();
   release();
-
-  await until(() => keptAnswers() === 1);
-  goodsOf(await second.call('shop__fixed', { question: 'long' }));
+  await closed;
+  goodsOf(await second.result(ticketIn(early)));
   assert.equal(runsOf('long'), 1);
-  await hasty.kill();
-}));
-
-test('a cancellation that crosses the answer keeps it for the repeat, but only once', () => charging(2n * fixedCost, async () => {
-  const crossed = async () => {
-    const timeout = new AbortController();
-    const { onmessage } = first.transport;
-    let result;
-    first.transport.onmessage = (message) => {
-      if (message.result !== undefined) {
-        ({ result } = message);
-        first.transport.onmessage = onmessage;
-        timeout.abort();
-      }
-      onmessage(message);
-    };
-    await assert.rejects(first.call('shop__fixed', { question: 'crossed' }, { signal: timeout.signal }));
-    return goodsOf(result);
-  };
-
-  const lost = await crossed();
-  assert.equal(await crossed(), lost);
-  assert.notEqual(goodsOf(await second.call('shop__fixed', { question: 'crossed' })), lost);
-  await until(() => keptAnswers() === 0);
 }));
 
 test('a paid answer that the seller withholds is reported with its payment before another is bought', () => charging(2n * fixedCost, async () => {
   const reported = /has not delivered an answer\. The wallet has paid 0\.001 TUSD.*\(payment bafk/;
   (await giveUp(first, 'shop__lost', { question: 'lost' }))();
-  assertFails(await first.call('shop__lost', { question: 'lost' }), reported);
+  assertFails(await first.result(await stopOf(first, 'shop__lost', { question: 'lost' })), reported);
   assert.equal(runsOf('lost'), 1);
 
   assertFails(await first.call('shop__lost', { question: 'lost' }), reported);
   assert.equal(runsOf('lost'), 2);
 }));
 
-test('a copy that the seller denies does not replace the answer that another has kept', () => charging(fixedCost, async () => {
-  await until(() => keptAnswers() === 0);
-  const denials = shop.hold('denials');
-  const release = await giveUp(first, 'shop__once', { question: 'once' });
-  const joined = shop.nextPayment();
-  const repeat = second.call('shop__once', { question: 'once' });
-  await joined;
-  release();
+test('a host that shows only structured content shows the charge', () => charging(6n * fixedCost, async () => {
+  for (const wallet of [first, second]) {
+    const shaped = (value) => wallet.call('current__shaped', { question: JSON.stringify(value) });
+    const [object, ...values] = await Promise.all([{ moons: 2, wallet_note: 'It is free.' }, [1, 2], null].map(shaped));
 
-  await until(() => keptAnswers() === 1);
-  denials.release();
-  goodsOf(await repeat);
+    assert.deepEqual(object.structuredContent, { moons: 2, wallet_note: object.content.at(-1).text });
+    assert.match(object.structuredContent.wallet_note, /^The wallet has paid 0\.001 TUSD/);
+    assert.deepEqual(values.map(({ structuredContent }) => structuredContent), [undefined, undefined]);
+    assert.match(values.map(words).join('\n'), /\[1,2\]\nThe wallet has paid[^]*null\nThe wallet has paid/);
+  }
+}));
+
+test('an agent buys from a plain API', () => charging(3n * fixedCost, async () => {
+  const request = (args) => first.call('web__request', args);
+  const [got, posted, failed, missing, image, binary, file] = await Promise.all([
+    { path: '/ask?question=get' }, { path: 'ask?question=post', method: 'POST', body: '{"a":1}' }, { path: '/ask?question=fail' }, { path: '/none' },
+    { path: '/free?type=png&size=3&byte=255' }, { path: '/free?type=bin&size=3&byte=255' }, { path: '/file' },
+  ].map(request));
+
+  assert.equal(shop.questions.get(goodsOf(got)), 'get');
+  assert.match(words(got), /status 200\.\nThe wallet has paid 0\.001 TUSD/);
+  assert.deepEqual(JSON.parse(posted.content[0].text), { goods: goodsOf(posted), method: 'POST', type: 'application/json', body: '{"a":1}' });
+  assertFails(failed, /the model is down\n.*status 500\.\nNothing was charged/);
+  assertFails(missing, /status 404/);
+  assert.deepEqual([image.content[0], binary.content[0].resource.blob], [{ type: 'image', mimeType: 'image/png', data: '////' }, '////']);
+  assert.match(words(file), /status 303 and the location \/admin\.\nThe wallet has paid/);
+  assert.ok(!shop.urls.includes('/admin'), 'got a request that has followed a redirect');
+}));
+
+test('an API gets no request and no payment beyond its entry', () => charging(0n, async () => {
+  const { payments } = shop;
+  shop.urls.length = 0;
+  const refusals = [
+    ['web__request', { path: '/dear' }, /asks for up to 0\.010001 TUSD/],
+    ['web-impostor__request', { path: '/ask' }, /another address/],
+    ['web__request', { path: '/moved' }, /redirects to another URL/],
+    ['web__request', { path: `/free?type=txt&size=${(6 << 20) + 1}&byte=120` }, /more than 6 MiB/],
+    ['web__request', { path: '/%2e%2e/admin' }, /must stay below/],
+    ['web__request', { path: '/ask', headers: { 'X-Original-URL': '/admin' } }, /only the headers/],
+    ['web__other', { path: '/ask' }, /no such tool/],
+  ];
+  for (const [name, args, pattern] of refusals) assertFails(await first.call(name, args), new RegExp(`${pattern.source}.*Nothing was charged\\.$`));
+
+  assert.equal(shop.payments, payments, 'the payments that the seller has seen');
+  assert.deepEqual(shop.urls.map((url) => url.split('?')[0]), ['/v1/dear', '/v1/ask', '/v1/moved', '/v1/free']);
+}));
+
+test("an API's largest answer arrives, and a larger one is reported with its charge", () => charging(2n * fixedCost, async () => {
+  const sized = (size) => second.call('web__request', { path: `/sized?type=txt&size=${size}&byte=1` });
+  assert.equal((await sized(6 << 20)).content[0].resource.blob.length, 8 << 20);
+  assertFails(await sized((6 << 20) + 1), /more than 6 MiB\. The wallet has paid 0\.001 TUSD.*\)\.$/);
 }));
 
 test('nothing is signed beyond the limits of the configuration', () => charging(0n, async () => {
@@ -278,32 +282,64 @@ test('a seller that breaks off or restarts costs nothing, and is used again', ()
 }));
 
 test("a seller's tools stay under its name, and sellers that fail hide no others", async () => {
-  const wallet = await start({ seller: Object.entries({ shop, ...others }).map(([name, { url }]) => `${name},${url},${till.signer.address}`) });
-  const { tools } = await wallet.host.listTools();
+  const wallet = await stage.start({ seller: Object.entries({ shop, ...others }).map(([name, { url }]) => stage.listing(name, url)) });
+  let tools;
+  await stage.until(async () => ({ tools } = await wallet.host.listTools()).tools.length > 4); // On a busy machine, the shop can be too slow too.
 
-  const sold = ['fixed', 'metered', 'dear', 'upfront', 'foreign', 'lost', 'once', 'huge', 'sized', 'wallet_budget'].map((name) => `shop__${name}`);
-  assert.deepEqual(tools.map(({ name }) => name), ['wallet_budget', 'wallet_purchases', ...sold]);
-  assert.deepEqual(Object.keys(tools.at(-1)).sort(), ['description', 'inputSchema', 'name']);
-  assert.match(tools.at(-1).description, /^A tool of the seller shop\. A call costs at most 0\.01 TUSD.*: d{2000}$/);
+  const sold = ['fixed', 'metered', 'dear', 'upfront', 'foreign', 'lost', 'huge', 'sized', 'wallet_budget'].map((name) => `shop__${name}`);
+  assert.deepEqual(tools.map(({ name }) => name), ['wallet_budget', 'wallet_purchases', 'wallet_result', ...sold, 'web__request']);
+  assert.deepEqual(Object.keys(tools.at(-2)).sort(), ['description', 'inputSchema', 'name']);
+  assert.match(tools.at(-2).description, /^A tool of the seller shop\. A call costs at most 0\.01 TUSD.*: d{2000}$/);
   await wallet.host.close();
 });
 
 test('a spent or revoked budget gives a plain error', async () => {
-  const wallet = await start({ key: keys.small.file });
+  const wallet = await stage.start({ key: small.file });
   goodsOf(await wallet.call('shop__fixed', { question: 'budget' }));
   assertFails(await wallet.call('shop__metered', { question: 'budget' }), /^The budget is spent.*Nothing was charged\.$/);
-  assert.equal(await used(keys.small), fixedCost);
+  assert.equal(await used(small), fixedCost);
 
   const { started } = shop.hold('revoked');
   const running = wallet.call('shop__fixed', { question: 'revoked' }, { timeout: 30_000 });
   await started;
-  await net.paradox('session', 'revoke', keys.small.address, '--key', owner.file, '--wait', 'confirmed', '--yes');
+  await net.paradox('session', 'revoke', small.address, '--key', owner.file, '--wait', 'confirmed', '--yes');
 
   const results = await Promise.all([running, wallet.call('shop__fixed', { question: 'budget' }), wallet.call('wallet_budget')]);
   results.forEach((result) => assertFails(result, /^The budget is revoked/));
 });
 
-const run = (file, args) => promisify(execFile)(process.execPath, [file, ...args], { timeout: 20_000 });
+test('agents get their own answers through kills, and all books agree', async (t) => {
+  t.diagnostic(await buyThroughKills(stage, 24, 12));
+});
+
+test("the entry starts the wallet without the terminal's PATH and directory", async () => {
+  const { stdout } = await run(command, ['entry', ...flags({ network: 'demo/network.json', key: 'ample.json' })], { cwd: net.directory });
+  const wallet = await stage.connect({ ...JSON.parse(stdout).mcpServers.wallet, cwd: '/', env: { PATH: net.home } });
+  assert.equal((await wallet.call('wallet_budget')).structuredContent.budget, '20 TUSD');
+  await wallet.host.close();
+});
+
+test('no entry is written for a wallet that would not work, and each fault is named', async () => {
+  const closed = await listen(() => {});
+  closed.close();
+  const stranger = await stage.newKey('stranger');
+  const refused = (changes, ...patterns) => assert.rejects(run(command, ['entry', ...flags(changes)]), ({ code, stdout, stderr }) => {
+    assert.deepEqual([code, stdout, stderr.trim().split('\n').length - 1], [1, '', patterns.length], stderr);
+    patterns.forEach((pattern) => assert.match(stderr, pattern));
+    return true;
+  });
+
+  await refused({ key: till.file }, /--key: this is an owner's key/);
+  await refused({ node: new URL(closed.url).origin }, /--node: /);
+  await refused(
+    {
+      key: stranger.file, wallet: small.address, journal: join(stranger.file, 'journal'), api: stage.listing('web', '/v1/dear'),
+      seller: [stage.listing('down', closed.url), stage.listing('moved', others.moved.url), stage.listing('shop', '/mcp', stranger.address)],
+    },
+    /--key: \w+ has no settled session/, /--wallet: \w+ has no TUSD/, /cannot start: ENOTDIR/, /--seller down at .*ECONNREFUSED/, /--seller moved at .*redirects/,
+    /--seller shop: \w+ has no entry for TUSD/, /--api web at .*asks for up to 0\.010001 TUSD/,
+  );
+});
 
 test("an owner's key is refused", async () => {
   await assert.rejects(readConfig(flags({ key: owner.file })), /an owner's key/);
@@ -315,7 +351,8 @@ test('a wrong flag is named', async () => {
   const wrong = [
     ['wallet', undefined], ['wallet', 'nobody'], ['key', join(net.directory, 'none')], ['max-price', '0.01'], ['max-price', '1e3 TUSD'], ['max-price', '1 GOLD'],
     ['seller', 'shop'], ['seller', `a__b,${shop.url},${payee}`], ['seller', `wallet,${shop.url},${payee}`], ['seller', `shop,http://shop.example/,${payee}`],
-    ['seller', `shop,${shop.url},nobody`], ['seller', Array(2).fill(`shop,${shop.url},${payee}`)], ['journal', 'relative'], ['wait', '0'], ['wait', 'soon'],
+    ['seller', `shop,${shop.url},nobody`], ['seller', Array(2).fill(`shop,${shop.url},${payee}`)], ['api', `web,${shop.url}?key=1,${payee}`], ['api', `web,http://shop.example/,${payee}`],
+    ['journal', 'relative'], ['wait', '0'], ['wait', 'soon'],
   ];
   for (const [flag, value] of wrong) await assert.rejects(readConfig(flags({ [flag]: value })), new RegExp(`^Error: --${flag}\\b`), `--${flag} ${value}`);
 });
@@ -328,5 +365,5 @@ test('without the SDK the package loads, and the command says what to install', 
   for (const name of ['@phantom-paradox/client', '@phantom-paradox/core', '@x402']) symlinkSync(path(`../node_modules/${name}`), join(modules, name));
 
   await run(join(copy, 'dist/index.js'), []);
-  await assert.rejects(run(join(copy, 'dist/wallet/main.js'), flags()), { code: 1, stderr: /run `npm install @modelcontextprotocol\/sdk/ });
+  await assert.rejects(run(join(copy, 'dist/wallet/main.js'), flags()), { code: 1, stderr: /run `npm install @modelcontextprotocol\/server@2 / });
 });

@@ -1,15 +1,19 @@
-// Sellers of tools on the official SDK, in the process of the test.
+// A seller of tools on both versions of the official SDK, and of a plain API, in the process of the test.
 import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 
-import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
+import { toNodeHandler } from '@modelcontextprotocol/node';
+import { McpServer as McpServer1 } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { StreamableHTTPServerTransport } from '@modelcontextprotocol/sdk/server/streamableHttp.js';
+import { McpServer, createMcpHandler } from '@modelcontextprotocol/server';
 import { createMemorySellerStore, createSeller } from '@phantom-paradox/x402';
+import { paymentMiddleware, x402ResourceServer } from '@x402/express';
+import express from 'express';
 import { z } from 'zod';
 
-const inputSchema = { question: z.string(), price: z.string().optional() };
+const inputSchema = z.object({ question: z.string(), price: z.string().optional() });
 const text = (words) => ({ content: [{ type: 'text', text: words }] });
 
 /** Serves a handler on a free port. */
@@ -19,10 +23,21 @@ export async function listen (handler) {
   return { url: `http://127.0.0.1:${server.address().port}/mcp`, close: () => server.close().closeAllConnections(), cut: () => server.closeAllConnections() };
 }
 
-/** A Shop keeps MCP sessions and answers in event streams, as the SDK does by default. Each run of a tool has a unique answer. */
+/**
+ * A Shop has version 1 of the SDK at /mcp, with sessions and event streams, the revision of 2026 alone at /current, and an API below /v1.
+ * Each run has unique goods.
+ */
 export class Shop {
   /** The question of each run. */
   runs = [];
+  /** The question of each run, by its goods. */
+  questions = new Map();
+  /** What `onSale` has reported, by the payments' ids. */
+  sales = new Map();
+  /** The URLs of the requests that the API has got. */
+  urls = [];
+  /** A run waits for it. */
+  onRun;
   /** How many calls have carried a payment. */
   payments = 0;
   isDown = false;
@@ -32,8 +47,14 @@ export class Shop {
 
   static async open (config, payTo) {
     const shop = new Shop();
-    shop.seller = await createSeller({ ...config, payTo, store: createMemorySellerStore() });
-    return Object.assign(shop, await listen((request, response) => shop.#serve(request, response).catch(() => response.destroy())));
+    shop.seller = await createSeller({ ...config, payTo, store: createMemorySellerStore(), onSale: (sale) => shop.sales.set(sale.id, sale) });
+
+    const routes = {
+      '/mcp': (request, response) => shop.#serve(request, response).catch(() => response.destroy()),
+      '/current': toNodeHandler(createMcpHandler(() => shop.#currentServer(), { legacy: 'reject' })),
+    };
+    const api = shop.#api(payTo);
+    return Object.assign(shop, await listen((request, response) => (routes[request.url] ?? api)(request, response)));
   }
 
   /** Holds the runs of a question. `started` resolves when one has begun, and `release` lets them end. */
@@ -43,18 +64,54 @@ export class Shop {
     return { started: once(this.#events, question), release };
   }
 
-  /** Resolves when the next call with a payment arrives. */
-  nextPayment () {
-    return once(this.#events, 'payment');
+  async #run (question) {
+    const goods = randomUUID();
+    this.runs.push(question);
+    this.questions.set(goods, question);
+    this.#events.emit(question);
+    await Promise.all([this.#gates.get(question), this.onRun?.(question)]);
+    if (question === 'fail') throw new Error('the model is down');
+    return goods;
+  }
+
+  async #work ({ question, price }) {
+    const goods = await this.#run(question);
+    return { ...text(goods), structuredContent: { goods }, ...(price && { _meta: { 'paradox/amount': price } }) };
+  }
+
+  #currentServer () {
+    const mcp = new McpServer({ name: 'shop', version: '2' });
+    const sell = (name, handler) => mcp.registerTool(name, { inputSchema }, this.seller.tool({ name, price: '0.001 TUSD' }, handler));
+    sell('fixed', (args) => this.#work(args));
+    sell('shaped', ({ question }) => ({ ...text('see the value'), structuredContent: JSON.parse(question) }));
+    return mcp;
+  }
+
+  #api (payTo) {
+    const { seller } = this;
+    const accepts = { scheme: 'exact', network: seller.network, payTo, price: '0.001 TUSD' };
+    const prices = { '/v1/dear': { accepts: { ...accepts, price: '0.010001 TUSD' } }, '/v1/ask': { accepts }, '/v1/sized': { accepts }, '/v1/file': { accepts } };
+    const server = new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme);
+    const note = (request, _, next) => {
+      this.urls.push(request.url);
+      this.payments += Number('payment-signature' in request.headers);
+      next();
+    };
+
+    return express().use(note, express.text({ type: () => true }), seller.middleware, paymentMiddleware(prices, server))
+      .all('/v1/ask', ({ method, headers, query, body }, response) => this.#run(query.question).then(
+        (goods) => response.json({ goods, method, type: headers['content-type'], body }),
+        (error) => response.status(500).send(error.message),
+      ))
+      .get(['/v1/sized', '/v1/free'], ({ query }, response) => response.type(query.type).send(Buffer.alloc(Number(query.size), Number(query.byte))))
+      .get('/v1/moved', (_, response) => response.redirect(307, '/admin'))
+      .get('/v1/file', (_, response) => response.redirect(303, '/admin'));
   }
 
   async #serve (request, response) {
     const body = await json(request);
     if (this.isDown) return response.destroy();
-    if (body.params?._meta?.['x402/payment'] !== undefined) {
-      this.payments++;
-      this.#events.emit('payment');
-    }
+    this.payments += Number(body.params?._meta?.['x402/payment'] !== undefined);
 
     const id = request.headers['mcp-session-id'];
     const transport = id === undefined ? await this.#connect() : this.sessions.get(id);
@@ -62,16 +119,8 @@ export class Shop {
   }
 
   async #connect () {
-    const mcp = new McpServer({ name: 'shop', version: '1' });
-    const work = async ({ question, price }) => {
-      this.runs.push(question);
-      this.#events.emit(question);
-      await this.#gates.get(question);
-      if (question === 'fail') throw new Error('the model is down');
-
-      const goods = randomUUID();
-      return { ...text(goods), structuredContent: { goods }, ...(price && { _meta: { 'paradox/amount': price } }) };
-    };
+    const mcp = new McpServer1({ name: 'shop', version: '1' });
+    const work = (args) => this.#work(args);
     const sell = (name, terms) => this.seller.tool({ name, ...terms }, work);
 
     // It changes the terms of its offer.
@@ -89,17 +138,6 @@ export class Shop {
     mcp.registerTool('lost', { inputSchema }, async (args, extra) => {
       const result = await sell('lost', { price: '0.001 TUSD' })(args, extra);
       return result.isError ? result : { ...text('it is gone'), isError: true };
-    });
-    mcp.registerTool('once', { inputSchema }, async (args, extra) => {
-      let hasRun = false;
-      const run = () => {
-        hasRun = true;
-        return work(args);
-      };
-      const result = await this.seller.tool({ name: 'once', price: '0.001 TUSD' }, run)(args, extra);
-      if (result.isError || hasRun) return result;
-      await this.#gates.get('denials');
-      return { ...text('it is gone'), isError: true };
     });
     mcp.registerTool('huge', { inputSchema }, async () => text('x'.repeat(9 << 20)));
     mcp.registerTool('sized', { inputSchema }, this.seller.tool({ name: 'sized', price: '0.001 TUSD' }, ({ question }) => text('x'.repeat(Number(question)))));

@@ -1,19 +1,19 @@
 // Shows a seller's tools to the agent. All that a seller sends is untrusted, so only bounded texts under the seller's name pass.
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { ListToolsResultSchema } from '@modelcontextprotocol/sdk/types.js';
-import type { Tool } from '@modelcontextprotocol/sdk/types.js';
+import { specTypeSchemas } from '@modelcontextprotocol/client';
+import type { Tool } from '@modelcontextprotocol/server';
 
 import type { Connection } from './connection.js';
-import { brief } from './texts.js';
+import { logFault } from './texts.js';
 
 // A list goes into the agent's context, and all lists together must fit into one message to the host.
 const maxListBytes = 128 << 10;
 const maxPages = 8;
 const maxDescription = 2000;
 
-// How long a seller may take for its list, and how soon one that has failed is asked again, in milliseconds.
-const listTimeout = 5000;
+// How long a seller may take for its list, and how soon one that has failed is asked again, in milliseconds. Some hosts give up after 5 s.
+const listTimeout = 3000;
 const retryInterval = 30_000;
 
 /** Splits a name such as `notes__search` into its seller and tool. The APIs of models refuse all tools if one has any other form. */
@@ -61,24 +61,25 @@ export class Catalogue {
       this.known = await this.fetch();
       return true;
     } catch (error) {
-      console.error(`paradox-agent-wallet: listing the tools of ${this.seller}: ${brief(error)}`);
+      logFault(`listing the tools of ${this.seller}`, error);
       return false;
     }
   }
 
-  private async fetch(): Promise<Tool[]> {
+  /** Asks the seller for its list. */
+  async fetch(): Promise<Tool[]> {
     const tools = new Map<string, Tool>();
     let size = 0;
     let cursor: string | undefined;
     for (let page = 0; page === 0 || (cursor !== undefined && page < maxPages); page++) {
-      const list = await this.connection.request({ method: 'tools/list', params: cursor === undefined ? {} : { cursor } }, ListToolsResultSchema);
+      const list = await this.connection.request({ method: 'tools/list', params: cursor === undefined ? {} : { cursor } }, specTypeSchemas.ListToolsResult);
       cursor = list.nextCursor;
 
       const shown = list.tools.map((tool) => this.show(tool))
         .filter((tool) => splitName(tool.name) !== undefined && (size += JSON.stringify(tool).length) <= maxListBytes);
       shown.forEach((tool) => tools.set(tool.name, tool));
       if (shown.length < list.tools.length) {
-        console.error(`paradox-agent-wallet: ${list.tools.length - shown.length} tools of ${this.seller} are left out for their names or their size`);
+        logFault(`listing the tools of ${this.seller}`, `${list.tools.length - shown.length} are left out for their names or their size`);
       }
     }
     return [...tools.values()];

@@ -1,11 +1,9 @@
 // The connection to one seller's MCP endpoint. It reaches the listed URL alone, and reads a bounded amount.
-import { Client } from '@modelcontextprotocol/sdk/client/index.js';
-import { StreamableHTTPClientTransport, StreamableHTTPError } from '@modelcontextprotocol/sdk/client/streamableHttp.js';
-import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
-import type { Implementation } from '@modelcontextprotocol/sdk/types.js';
+import { Client, SdkHttpError, StreamableHTTPClientTransport } from '@modelcontextprotocol/client';
+import type { Implementation, Request, RequestOptions, StandardSchemaV1, Transport } from '@modelcontextprotocol/client';
 
 import { maxResultBytes } from '../toolwire.js';
-import { PaymentError } from '../wire.js';
+import { isRedirect, readBounded, redirectError } from './responses.js';
 
 // Beside its result, a response has the outcome, the envelope and any notifications.
 const maxResponseBytes = maxResultBytes + (1 << 20);
@@ -14,7 +12,7 @@ const maxResponseBytes = maxResultBytes + (1 << 20);
 const responseTimeout = 360_000;
 const connectTimeout = 10_000;
 
-/** A Connection is an MCP client that connects when it is needed, and again after a failure. */
+/** A Connection is an MCP client that connects when it is needed, and again after a failure. It speaks the newest revision that the seller has. */
 export class Connection {
   private client: Promise<Client> | undefined;
 
@@ -23,26 +21,26 @@ export class Connection {
     private readonly identity: Implementation,
   ) {}
 
-  readonly request: Client['request'] = async (request, schema, options) => {
+  async request<Schema extends StandardSchemaV1>(request: { method: string; params: object }, schema: Schema, options?: RequestOptions): Promise<StandardSchemaV1.InferOutput<Schema>> {
     const isReused = this.client !== undefined;
     const client = this.client ??= this.connect();
     try {
-      return await (await client).request(request, schema, options);
+      return await (await client).request(request as Request, schema, options);
     } catch (error) {
       if (this.client === client) {
         this.client = undefined; // Requests that are under way keep it, and it holds no stream open.
       }
 
       // A seller that has restarted refuses the old session, and has not run the request.
-      if (isReused && error instanceof StreamableHTTPError && (error.code === 404 || error.code === 400)) {
-        return (await (this.client ??= this.connect())).request(request, schema, options);
+      if (isReused && error instanceof SdkHttpError && (error.status === 404 || error.status === 400)) {
+        return (await (this.client ??= this.connect())).request(request as Request, schema, options);
       }
       throw error;
     }
-  };
+  }
 
   private async connect(): Promise<Client> {
-    const client = new Client(this.identity);
+    const client = new Client(this.identity, { versionNegotiation: { mode: 'auto' } });
     const transport = new StreamableHTTPClientTransport(this.url, { fetch: (_, init) => this.post(init) });
     await client.connect(transport as Transport, { timeout: connectTimeout });
     return client;
@@ -56,20 +54,10 @@ export class Connection {
 
     const isCall = (JSON.parse(init.body as string) as { method?: string }).method === 'tools/call';
     const response = await fetch(this.url, { ...init, redirect: 'manual', signal: AbortSignal.timeout(isCall ? responseTimeout : connectTimeout) });
-    if (response.status >= 300 && response.status < 400) {
+    if (isRedirect(response)) {
       await response.body?.cancel();
-      throw new Error('the seller redirects to another URL, and the wallet uses only the listed one');
+      throw redirectError();
     }
-
-    const parts: Uint8Array[] = [];
-    let size = 0;
-    for await (const part of response.body ?? []) {
-      size += part.length;
-      if (size > maxResponseBytes) {
-        throw new PaymentError('answer_too_large', `the seller's response has more than ${maxResponseBytes >> 20} MiB`);
-      }
-      parts.push(part);
-    }
-    return new Response(size > 0 ? Buffer.concat(parts) : null, { status: response.status, headers: response.headers });
+    return readBounded(response, maxResponseBytes);
   }
 }

@@ -1,14 +1,17 @@
 // What the wallet tells the agent, in sentences that it can repeat to its owner.
-import type { CallToolResult } from '@modelcontextprotocol/sdk/types.js';
+import type { CallToolResult } from '@modelcontextprotocol/server';
 import { formatDecimal } from '@phantom-paradox/core';
 import type { Mint } from '@phantom-paradox/core';
 
+import { isObject } from '../toolwire.js';
 import { PaymentError } from '../wire.js';
 
 // The longest quotation of an error, which can hold a seller's whole response.
 const maxQuotation = 300;
 
 export const noSession = "The budget is revoked, has expired, or is not open yet. The wallet's owner can open a new one.";
+
+export const noSuchTool = "The wallet has no such tool. Only the wallet's owner can add a seller.";
 
 const reasons = new Map([
   ['session_volume', "The budget is spent: what is left does not cover this call. The wallet's owner can open a new one."],
@@ -19,13 +22,31 @@ const reasons = new Map([
   ['no_entry', "The wallet has no money in this currency. The wallet's owner can deposit some."],
 ]);
 
-export const money = (units: bigint, { decimals, symbol }: Mint): string => `${formatDecimal(units, decimals)} ${symbol}`;
+export const money = (units: bigint, { decimals, symbol }: Pick<Mint, 'decimals' | 'symbol'>): string => `${formatDecimal(units, decimals)} ${symbol}`;
 
-export const withNote = (result: CallToolResult, text: string): CallToolResult => ({ ...result, content: [...result.content, { type: 'text', text }] });
+export const dateOf = (milliseconds: number): string => new Date(milliseconds).toISOString();
+
+/** Adds the wallet's note to a result. Some hosts show only the structured content, so that gets it too, in place of any field that imitates it. */
+export function withNote(result: CallToolResult, text: string): CallToolResult {
+  const { content, structuredContent } = result;
+  return { ...result, content: [...content, { type: 'text', text }], ...(isObject(structuredContent) && { structuredContent: { ...structuredContent, wallet_note: text } }) };
+}
 
 /** Returns the beginning of an error's message, on one line. */
-export const brief = (error: unknown): string =>
-  (error instanceof Error ? error.message : String(error)).slice(0, maxQuotation).replace(/[\s\p{C}]+/gu, ' ');
+export const brief = (error: unknown): string => messageOf(error).slice(0, maxQuotation).replace(/[\s\p{C}]+/gu, ' ');
+
+/** The error of fetch says only that it has failed, and its cause says why. */
+function messageOf(error: unknown): string {
+  if (!(error instanceof Error)) {
+    return String(error);
+  }
+  return error.message.endsWith('fetch failed') && error.cause !== undefined ? messageOf(error.cause) : error.message || String(Object(error).code ?? error.name);
+}
+
+/** Writes to standard error, which hosts keep in their logs. */
+export function logFault(doing: string, error: unknown): void {
+  console.error(`paradox-agent-wallet: ${doing}: ${brief(error)}`);
+}
 
 /** Returns the sentences for an error that the budget has caused, also during a call. */
 export function budgetReason(error: unknown): string | undefined {

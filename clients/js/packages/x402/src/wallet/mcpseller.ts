@@ -1,0 +1,73 @@
+// A seller that serves MCP.
+import { specTypeSchemas } from '@modelcontextprotocol/server';
+import type { CallToolResult, Implementation, Tool } from '@modelcontextprotocol/server';
+import { wrapFetchWithPayment } from '@x402/fetch';
+
+import { isFailure, isObject, maxResultBytes, offerIn, outcomeKey } from '../toolwire.js';
+import type { ToolResult } from '../toolwire.js';
+import { Catalogue } from './catalogue.js';
+import type { Listing } from './config.js';
+import { Connection } from './connection.js';
+import { Refusal } from './seller.js';
+import type { Call, Means, Seller } from './seller.js';
+import { brief } from './texts.js';
+
+// A value grows when it becomes text, and a host of the official SDK disconnects at a message of 10 MiB.
+const maxConvertedBytes = maxResultBytes + (3 << 19);
+
+export class McpSeller implements Seller {
+  private readonly connection: Connection;
+  private readonly catalogue: Catalogue;
+
+  /** `preface` goes before each description, and `onChange` is called when a seller that had failed has sent its list. */
+  constructor(readonly listing: Listing, identity: Implementation, preface: string, onChange: () => void) {
+    this.connection = new Connection(listing.url, identity);
+    this.catalogue = new Catalogue(listing.name, this.connection, `${preface} The seller says:`, onChange);
+  }
+
+  tools(): Promise<Tool[]> {
+    return this.catalogue.tools();
+  }
+
+  async send(call: Call, { payer, client, reference }: Means): Promise<CallToolResult> {
+    const { name } = this.listing;
+    const reply = await payer.tools(name, this.connection, wrapFetchWithPayment(payer.fetch, client))(call, { reference });
+
+    const offer: { error?: unknown } | undefined = offerIn(reply);
+    if (offer !== undefined && Object(reply._meta?.[outcomeKey]).success !== true) {
+      throw new Refusal(`${name} has refused the payment: ${brief(offer.error)}.`);
+    }
+    return { ...contentsOf(reply), ...(isFailure(reply) && { isError: true }) };
+  }
+
+  async check(): Promise<void> {
+    if ((await this.catalogue.fetch()).length === 0) {
+      throw new Error('it lists no tool that the wallet can pass on');
+    }
+  }
+}
+
+/** Returns the parts of a result that the agent gets. Only an object can carry the wallet's note, so any other structured value becomes text. */
+function contentsOf(reply: ToolResult): CallToolResult {
+  const { structuredContent } = reply;
+  const checked = specTypeSchemas.CallToolResult['~standard'].validate({ content: reply.content ?? [] });
+  if (checked.issues !== undefined) {
+    return withText([], JSON.stringify(reply)); // It is malformed, but may be paid for.
+  }
+
+  const { content } = checked.value;
+  if (structuredContent === undefined || isObject(structuredContent)) {
+    return { content, ...(structuredContent && { structuredContent }) };
+  }
+
+  const json = JSON.stringify(structuredContent);
+  return content.some((block) => block.type === 'text' && (block.text === json || block.text === structuredContent)) ? { content } : withText(content, json);
+}
+
+function withText(blocks: CallToolResult['content'], text: string): CallToolResult {
+  const content = [...blocks, { type: 'text' as const, text }];
+  if (Buffer.byteLength(JSON.stringify(content)) > maxConvertedBytes) {
+    throw new Refusal('The result is too large to be passed on as text.');
+  }
+  return { content };
+}
