@@ -13,6 +13,9 @@ export type Signature = Branded<string, 'signature'>;
 /** What a session may do. */
 export type Action = 'buy' | 'cancel' | 'pay';
 
+/** How often the limit of a standing session renews. */
+export type Period = 'minute' | 'hour' | 'day' | 'week' | 'month';
+
 /** The kinds of intents. */
 export type IntentKind = 'pay' | 'ask' | 'buy' | 'cancel' | 'session' | 'revoke' | 'issue';
 
@@ -31,12 +34,14 @@ export type RefusalCode =
   | 'unknown_session'
   | 'session_expired'
   | 'session_volume'
+  | 'over_budget'
   | 'action_not_allowed'
   | 'too_many_sessions'
   | 'session_exists'
   | 'self_trade'
   | 'bad_amount'
   | 'bad_fee'
+  | 'fee_raised'
   | 'unknown_mint'
   | 'unknown_ask'
   | 'ask_taken'
@@ -103,7 +108,7 @@ export interface CancelIntent extends IntentBase {
   readonly signer?: Key;
 }
 
-/** Lets the key `to` spend up to `maxVolume` of `mint`, fees included. */
+/** Lets the key `to` spend up to `maxVolume` of `mint`, fees included. With `ends`, it is a standing session. */
 export interface SessionIntent extends IntentBase {
   readonly kind: 'session';
   readonly to: Key;
@@ -111,6 +116,14 @@ export interface SessionIntent extends IntentBase {
   readonly maxVolume: bigint;
   /** Sorted, each once. */
   readonly actions: readonly Action[];
+  /** The end of a standing session, in unix seconds. Its `expires` bounds only the use of its signature. */
+  readonly ends?: bigint;
+  /** Without it, `maxVolume` is a total. */
+  readonly period?: Period;
+  /** Sorted as bytes. Without them, the key can pay anyone. */
+  readonly payees?: readonly Key[];
+  /** The nonce of the standing session that this one replaces. */
+  readonly replaces?: bigint;
 }
 
 /** Ends all sessions of the key `to`. */
@@ -149,12 +162,21 @@ export interface Mint {
   readonly accepts?: readonly string[];
 }
 
+/** A rate of the fee, in basis points. It is valid for intents that expire no later than `ends`, in unix seconds. */
+export interface FeeRate {
+  readonly bps: bigint;
+  readonly ends?: bigint;
+}
+
 /** What intents need of the network file. */
 export interface Network {
   readonly name: string;
   readonly hash: Hash;
   readonly mints: readonly Mint[];
+  /** The current rate of the fee. */
   readonly feeBps: bigint;
+  /** All rates from the founders' to the current one. Absent where no amendment has changed the fee. */
+  readonly rates?: readonly FeeRate[];
   /** The longest life of an intent, in seconds. */
   readonly maxAge: { readonly default: bigint; readonly ask: bigint; readonly session: bigint };
   /** The default life of a payment in seconds, on a network with a window. Otherwise it is half an hour. */
