@@ -119,7 +119,7 @@ func (f *fixture) storeAgent(t *testing.T, release tree, net *process) {
 	f.paradox(t, release, "session revoke "+key+asOwner)
 }
 
-// openAgent repeats the agent's two calls, which must get the stored answers for the stored payments.
+// openAgent repeats the agent's two calls, which must lead to the stored answers for the stored payments.
 func (f *fixture) openAgent(t *testing.T, current tree, net *process) {
 	if f.Agent == nil {
 		return

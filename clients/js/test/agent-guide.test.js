@@ -13,7 +13,7 @@ test('docs/build/agents.md', bounded, async () => {
   assert.match(said, /Titan.*\n {2}The wallet has paid 0\.003 TUSD/);
   assert.match(said, / {2}Mars has two moons\.\n {2}The wallet has paid 0\.001 TUSD/);
   assert.match(said, /No note has it\.\n {2}Nothing was charged\./);
-  assert.match(said, /"left":"0\.495996 TUSD"/);
+  assert.match(said, /"left":"0\.495996 TUSD".*"period":"day","renews":"20/);
   assert.match(said, /"Venus"\}\n {2}The budget is revoked/);
 
   const [, purchases, sales, history] = said.split(/^The (?:agent's purchases|seller's sales|seller's history):$/m);

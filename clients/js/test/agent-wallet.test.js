@@ -308,6 +308,30 @@ test('a spent or revoked budget gives a plain error', async () => {
   results.forEach((result) => assertFails(result, /^The budget is revoked/));
 });
 
+test('a daily budget says when it renews, and names a seller that is no payee', async () => {
+  const key = await stage.newKey('daily');
+  const setBudget = (limit, payee) => net.paradox('budget', 'set', key.address, limit, 'TUSD', '--per', 'day', '--to', payee, '--key', owner.file, '--wait', 'settled', '--yes');
+  await setBudget('0.0015', till.signer.address);
+  const wallet = await stage.start({ key: key.file });
+  const budget = async () => (await wallet.call('wallet_budget')).structuredContent;
+
+  goodsOf(await wallet.call('current__fixed', { question: 'daily' }));
+  const { start } = (await client.sessions(owner.signer.address)).find((session) => session.key === key.address).standing;
+  const tomorrow = new Date((start + 86_400) * 1000).toISOString();
+  const { left, period, renews, notPayees } = await budget();
+  assert.deepEqual({ left, period, renews, notPayees }, { left: '0.000499 TUSD', period: 'day', renews: tomorrow, notPayees: undefined });
+  assertFails(await wallet.call('web__request', { path: '/ask' }), new RegExp(`^The budget has 0.000499 TUSD left.* renews to 0.0015 TUSD at ${tomorrow}.*Nothing was charged.$`));
+
+  // The new limit is below what is spent.
+  await setBudget('0.001', small.address);
+  const { payments } = shop;
+  assertFails(await wallet.call('current__fixed', { question: 'daily' }), /^current is not a payee of the budget.*Nothing was charged\.$/);
+  const lowered = await budget();
+  assert.deepEqual([lowered.left, lowered.notPayees, shop.payments], ['0 TUSD', ['shop', 'current', 'web'], payments]);
+  await assert.rejects(run(command, ['entry', ...flags({ key: key.file })]), { stdout: '', stderr: /would not work:\n {2}--seller shop: \w+ is not a payee of the budget/ });
+  await wallet.host.close();
+});
+
 test('agents get their own answers through kills, and all books agree', async (t) => {
   t.diagnostic(await buyThroughKills(stage, 24, 12));
 });

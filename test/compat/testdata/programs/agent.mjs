@@ -1,7 +1,8 @@
 // A seller of one tool, and a host that starts the agent's wallet. Its argument is a job of programs_test.go.
 //
 // A run that crashes leaves two calls without their results: the host cancels one, and kills the wallet during the
-// other. It prints the ids of their payments. Any other run repeats both calls, and prints each answer with its payment.
+// other. It prints the ids of their payments. Any other run repeats both calls, follows the wallet to their
+// tickets, and prints each answer with its payment. The seller and the host stay on version 1 of the SDK.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
@@ -60,7 +61,7 @@ async function startWallet() {
     args: [
       '--import', `data:text/javascript,${encodeURIComponent(preload)}`, 'packages/x402/dist/wallet/main.js',
       '--network', job.network, '--node', job.node, '--wallet', job.wallet, '--key', job.key, '--journal', `${job.store}/journal`,
-      '--max-price', '1 TUSD', '--seller', `notes,https://seller.test/mcp,${job.to}`,
+      '--wait', '25', '--max-price', '1 TUSD', '--seller', `notes,https://seller.test/mcp,${job.to}`,
     ],
   });
   const host = new Client({ name: 'host', version: '1.0.0' });
@@ -116,12 +117,23 @@ if (job.crash) {
   console.log(await leaveOpen());
 } else {
   const { host, call } = await startWallet();
+  const textOf = ({ content }) => content.map((part) => part.text).join('\n');
+  const fetchResult = async (ticket) => textOf(await host.callTool({ name: 'wallet_result', arguments: { ticket } }));
+
+  // An agent that asks for a ticket first must not lose its purchase by that.
+  const { unclaimed } = (await host.callTool({ name: 'wallet_purchases', arguments: {} })).structuredContent;
+  if (unclaimed.length !== 2) throw new Error(`got ${unclaimed.length} unclaimed calls, want 2`);
+  const stopped = textOf(await call('unreceived'));
+  for (const { ticket } of unclaimed.filter(({ ticket }) => !stopped.includes(ticket))) await fetchResult(ticket);
+
   for (const word of ['unreceived', 'open']) {
     // The session has ended, so a call that waits for two seconds reports that its payment is undecided.
-    const result = await poll(`decided payment for ${word}`, async () => {
-      const { content } = await call(word);
-      const text = content.map((part) => part.text).join('\n');
-      return !text.includes('has not decided') && text;
+    let text = textOf(await call(word));
+    const result = await poll(`result for ${word}`, async () => {
+      const [, ticket] = /wallet_result with the ticket "([^"]+)"/.exec(text) ?? [];
+      if (ticket === undefined) return text;
+      text = await fetchResult(ticket);
+      return undefined;
     });
     console.log(`${result.split('\n')[0]} ${/payment (\w+)/.exec(result)?.[1]}`);
   }

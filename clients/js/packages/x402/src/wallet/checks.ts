@@ -1,5 +1,5 @@
 // Finds what would keep a wallet from buying, before its entry is written. In a host, its owner would see only a tool that is missing or fails.
-import { Account } from './account.js';
+import { Account, canPay, renewalOf, restOf } from './account.js';
 import { ownersKeyError } from './config.js';
 import type { Config, Listing } from './config.js';
 import { sellersOf } from './sellers.js';
@@ -33,11 +33,11 @@ async function faultsOnNetwork(config: Config): Promise<string[]> {
   const faults: string[] = [];
   const session = await account.session(signal);
   if (session === undefined) {
-    faults.push(`--key: ${signer.address} has no settled session of ${wallet} in ${symbol}; open one with \`paradox session open\``);
+    faults.push(`--key: ${signer.address} has no settled session of ${wallet} in ${symbol}; give it one with \`paradox budget set\``);
   } else if (!session.actions.includes('pay') || !session.actions.includes('cancel')) {
     faults.push('--key: its session does not allow both pay and cancel; revoke it, and open one that does');
-  } else if (session.used >= session.maxVolume) {
-    faults.push('--key: its session is spent; open a new one');
+  } else if (restOf(session) === 0n && renewalOf(session) === undefined) {
+    faults.push('--key: its session is spent, and does not renew; give it a new budget');
   }
 
   if (!(await account.funds(wallet, signal))) {
@@ -47,6 +47,8 @@ async function faultsOnNetwork(config: Config): Promise<string[]> {
   for (const seller of sellers) {
     if ((await account.funds(seller.payee, signal)) === undefined) {
       faults.push(`${flagOf(seller)}: ${seller.payee} has no entry for ${symbol}, so it cannot be paid; ask the seller for its payee's address`);
+    } else if (session !== undefined && !canPay(session, seller.payee)) {
+      faults.push(`${flagOf(seller)}: ${seller.payee} is not a payee of the budget; add it to --to of \`paradox budget set\``);
     }
   }
   return faults;

@@ -8,9 +8,8 @@ import type { ToolResult } from '../toolwire.js';
 import { Catalogue } from './catalogue.js';
 import type { Listing } from './config.js';
 import { Connection } from './connection.js';
-import { Refusal } from './seller.js';
+import { Refusal, refusalBy } from './seller.js';
 import type { Call, Means, Seller } from './seller.js';
-import { brief } from './texts.js';
 
 // A value grows when it becomes text, and a host of the official SDK disconnects at a message of 10 MiB.
 const maxConvertedBytes = maxResultBytes + (3 << 19);
@@ -30,12 +29,11 @@ export class McpSeller implements Seller {
   }
 
   async send(call: Call, { payer, client, reference }: Means): Promise<CallToolResult> {
-    const { name } = this.listing;
-    const reply = await payer.tools(name, this.connection, wrapFetchWithPayment(payer.fetch, client))(call, { reference });
+    const reply = await payer.tools(this.listing.name, this.connection, wrapFetchWithPayment(payer.fetch, client))(call, { reference });
 
     const offer: { error?: unknown } | undefined = offerIn(reply);
     if (offer !== undefined && Object(reply._meta?.[outcomeKey]).success !== true) {
-      throw new Refusal(`${name} has refused the payment: ${brief(offer.error)}.`);
+      throw refusalBy(this.listing, offer.error);
     }
     return { ...contentsOf(reply), ...(isFailure(reply) && { isError: true }) };
   }

@@ -3,7 +3,9 @@ import type { CallToolResult, Tool } from '@modelcontextprotocol/server';
 import type { x402Client } from '@x402/core/client';
 
 import type { Payer } from '../payer.js';
+import { PaymentError } from '../wire.js';
 import type { Listing } from './config.js';
+import { brief } from './texts.js';
 
 /** A call of a seller's tool. Its name lacks the seller's. */
 export type Call = {
@@ -31,3 +33,8 @@ export interface Seller {
 
 /** A Refusal is a failure that no repeat would change. Its message is worded for the agent. */
 export class Refusal extends Error {}
+
+/** Returns the error for a payment that a seller has refused. If copies spend at once, a seller can be the first to find the budget spent. */
+export function refusalBy({ name }: Listing, reason: unknown): Error {
+  return reason === 'over_budget' ? new PaymentError(reason, `${name} has refused the payment`) : new Refusal(`${name} has refused the payment: ${brief(reason)}.`);
+}

@@ -4,7 +4,6 @@ import { formatDecimal } from '@phantom-paradox/core';
 import type { Mint } from '@phantom-paradox/core';
 
 import { isObject } from '../toolwire.js';
-import { PaymentError } from '../wire.js';
 
 // The longest quotation of an error, which can hold a seller's whole response.
 const maxQuotation = 300;
@@ -12,15 +11,6 @@ const maxQuotation = 300;
 export const noSession = "The budget is revoked, has expired, or is not open yet. The wallet's owner can open a new one.";
 
 export const noSuchTool = "The wallet has no such tool. Only the wallet's owner can add a seller.";
-
-const reasons = new Map([
-  ['session_volume', "The budget is spent: what is left does not cover this call. The wallet's owner can open a new one."],
-  ['session_expired', "The budget has expired. The wallet's owner can open a new one."],
-  ['unknown_session', noSession],
-  ['action_not_allowed', "The budget does not allow this. The wallet's owner must open it with the actions pay and cancel."],
-  ['insufficient_funds', "The wallet has too little money for this call. The wallet's owner can deposit more."],
-  ['no_entry', "The wallet has no money in this currency. The wallet's owner can deposit some."],
-]);
 
 export const money = (units: bigint, { decimals, symbol }: Pick<Mint, 'decimals' | 'symbol'>): string => `${formatDecimal(units, decimals)} ${symbol}`;
 
@@ -46,9 +36,4 @@ function messageOf(error: unknown): string {
 /** Writes to standard error, which hosts keep in their logs. */
 export function logFault(doing: string, error: unknown): void {
   console.error(`paradox-agent-wallet: ${doing}: ${brief(error)}`);
-}
-
-/** Returns the sentences for an error that the budget has caused, also during a call. */
-export function budgetReason(error: unknown): string | undefined {
-  return error instanceof PaymentError ? reasons.get(error.code) ?? budgetReason(error.cause) : undefined;
 }
