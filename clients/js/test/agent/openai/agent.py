@@ -1,6 +1,6 @@
-"""An agent of OpenAI's Agents SDK with its default timeout, whose model is a script. It prints each tool output that the model has read.
+"""An agent of OpenAI's Agents SDK with its default timeout, whose model is a script.
 
-The arguments are the wallet's command line.
+Its arguments are the wallet's command line. It prints each tool output that the model has read.
 """
 
 import asyncio
@@ -18,14 +18,18 @@ class Script(Model):
     """Calls the slow tool until an output has the charge. It uses a ticket once it has read one."""
 
     async def get_response(self, *_: Any, **request: Any) -> ModelResponse:
-        outputs = [json.dumps(item["output"]) for item in request["input"] if item.get("type") == "function_call_output"]
+        results = [item for item in request["input"] if item.get("type") == "function_call_output"]
+        outputs = [json.dumps(item["output"]) for item in results]
         if outputs and "The wallet has paid" in outputs[-1]:
             text = ResponseOutputText(type="output_text", text="\n".join(outputs), annotations=[])
-            return self.reply(ResponseOutputMessage(type="message", id="end", role="assistant", status="completed", content=[text]))
+            end = ResponseOutputMessage(type="message", id="end", role="assistant", status="completed", content=[text])
+            return self.reply(end)
 
         ticket = re.search(r"wallet_result with the ticket \W+(\w+)", "".join(outputs))
-        name, arguments = ("wallet_result", {"ticket": ticket[1]}) if ticket else ("current__fixed", {"question": "seven seconds"})
-        return self.reply(ResponseFunctionToolCall(type="function_call", call_id=f"call{len(outputs)}", name=name, arguments=json.dumps(arguments)))
+        name = "wallet_result" if ticket else "current__fixed"
+        arguments = json.dumps({"ticket": ticket[1]} if ticket else {"question": "seven seconds"})
+        call = ResponseFunctionToolCall(type="function_call", call_id=f"{len(outputs)}", name=name, arguments=arguments)
+        return self.reply(call)
 
     def stream_response(self, *_: Any, **__: Any) -> Any:
         raise NotImplementedError("the runner does not stream")
