@@ -66,11 +66,12 @@ async function charging (want, scenario) {
 }
 
 /** Begins a call, and cancels it once the tool runs. It returns the function that lets the tool end. */
-async function giveUp (wallet, name, args) {
+async function giveUp (wallet, name, args, beforeCancel) {
   const { started, release } = shop.hold(args.question);
   const timeout = new AbortController();
   const call = wallet.call(name, args, { signal: timeout.signal });
   await started;
+  beforeCancel?.();
   timeout.abort();
   await assert.rejects(call);
   return release;
@@ -85,7 +86,7 @@ test('an agent buys at a fixed price and by use, and its books equal the ledger'
   });
 
   const budget = (await second.call('wallet_budget')).structuredContent;
-  assert.deepEqual([budget.spent, budget.left, budget.maxPrice], ['0.004004 TUSD', '0.995996 TUSD', '0.01 TUSD']);
+  assert.deepEqual([budget.spent, budget.left, budget.maxPrice], ['0.004004 TUSD', '19.995996 TUSD', '0.01 TUSD']);
 
   const { total, purchases } = (await second.call('wallet_purchases')).structuredContent;
   assert.equal(total, '0.004004 TUSD');
@@ -116,8 +117,13 @@ for (const revision of [2025, 2026]) {
   test(`a call that a host of ${revision} has cancelled stops equal ones until its ticket is used`, () => charging(2n * meteredCost, async () => {
     const [own, other] = revision === 2026 ? [first, second] : [second, first];
     const question = `slow ${revision}`;
-    const release = await giveUp(own, 'shop__metered', { question, price: '3000' });
-    const ticket = await stopOf(own, 'shop__metered', { question, price: '3000' });
+
+    // The wallet reads the cancellation and the repeat at once.
+    const release = await giveUp(own, 'shop__metered', { question, price: '3000' }, () => process.kill(own.pid, 'SIGSTOP'));
+    const repeat = stopOf(own, 'shop__metered', { question, price: '3000' });
+    await client.clocks();
+    process.kill(own.pid, 'SIGCONT');
+    const ticket = await repeat;
     assert.equal(await stopOf(other, 'shop__metered', { price: '3000', question }), ticket);
     assert.deepEqual((await other.books()).unclaimed.map((call) => [call.ticket, call.tool]), [[ticket, 'shop__metered']]);
 
@@ -172,7 +178,6 @@ test('a host that never cancels gets a ticket before its timeout, and its repeat
   assertFails(early, /^The call is still running/);
   assert.equal(await stopOf(hasty, 'shop__fixed', { question: 'long' }), ticketIn(early));
 
-  // The wallet finishes the purchase after its host has left.
   await started;
   const closed = hasty.host.close();
   release();
@@ -348,7 +353,7 @@ test('no entry is written for a wallet that would not work, and each fault is na
   closed.close();
   const stranger = await stage.newKey('stranger');
   const refused = (changes, ...patterns) => assert.rejects(run(command, ['entry', ...flags(changes)]), ({ code, stdout, stderr }) => {
-    assert.deepEqual([code, stdout, stderr.trim().split('\n').length - 1], [1, '', patterns.length], stderr);
+    assert.deepEqual([code, stdout, stderr.match(/^ {2}/gm)?.length], [1, '', patterns.length], stderr);
     patterns.forEach((pattern) => assert.match(stderr, pattern));
     return true;
   });
