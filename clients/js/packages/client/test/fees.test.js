@@ -10,7 +10,7 @@ import { createFileStore } from '@phantom-paradox/client/node';
 import * as core from '@phantom-paradox/core';
 
 import { buyOf, lotData, offerData } from '../dist/bidlinks.js';
-import { isAmong } from '../dist/records.js';
+import { attemptOf, isAmong } from '../dist/records.js';
 import { file, json, mint, network, signerOf } from './fake.js';
 import { feeScenarios } from './fees.js';
 import { fileAt, standingWorld } from './standing.js';
@@ -45,6 +45,18 @@ test('another key takes over a barred reference across a new file', async () => 
   await device().openSession({ signer: ann, key: spare, mint: mint.symbol, maxVolume: '2', actions: ['pay'] });
   await device(store, fileAt(30)).pay({ ...wish, signer: spare });
   assert.deepEqual(ledger.settled('pay').map(({ signer, fee }) => [signer, fee]), [[spare.address, 3000n]]);
+});
+
+test('a payment that 0.10.0 has left without a reference stops an equal one at another fee', async () => {
+  const { ledger, device } = standingWorld();
+  const store = createMemoryStore();
+  const old = await core.signIntent(network, ann, core.createPayIntent(network, { ...order, from: ann.address, nonce: 1n, created: BigInt(ledger.now) }));
+  await store.set({ reference: 'drawn', wish: 'pay', named: false, known: false, ...attemptOf(network, old) });
+  ledger.admit(old);
+
+  const job = device(store, fileAt(30)).pay({ signer: ann, ...order, reference: 'job' });
+  await assert.rejects(job, { code: core.PARADOX_ERROR__CLIENT__UNFINISHED });
+  assert.equal(ledger.settled('pay').length, 1);
 });
 
 test('a signature that its record has left out is known at another fee', () => {
