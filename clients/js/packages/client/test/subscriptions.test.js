@@ -217,6 +217,16 @@ test('a node that denies a settled payment and its spending cannot get the time 
   assert.deepEqual([await charge(), books()], ['waiting payment', ['10 01-01 02-01']]);
 });
 
+test('a node that dates the session ahead cannot get more than a period served for one payment', async () => {
+  const { approve, charge, moveTo, ledger } = setup();
+  await approve();
+  ledger.sessions[0].start += 10 * 365 * 86_400;
+  assert.equal(await charge(), 'paid 10000000 2027-02-01');
+
+  moveTo('2027-02-01T00:00:00');
+  assert.equal(await charge(), 'waiting period');
+});
+
 test('a payment that loses its nonce during a repeat gets no other, since a worker may have signed the next number', async () => {
   const { approve, worker, charge, ledger, store, linkOf } = setup();
   await approve();
