@@ -266,3 +266,27 @@ test('the highest fee needs no new approval, and an old file is an error that na
   assert.equal((await worker().charge('customer 7', plan)).state, 'paid');
   assert.deepEqual(ledger.settled('pay').map(({ fee, nonce }) => [fee, nonce]), [[100_000n, 1n]]);
 });
+
+test('a payment that another worker signs for a new fee during a call does not count as lost', async () => {
+  const { approve, worker, books, ledger, store, linkOf } = setup();
+  await approve({ ...plan, amount: '25' });
+  ledger.leastFee = 30n;
+  await assert.rejects(worker().charge('customer 7', plan), /fee_raised/);
+
+  const reference = `subscription ${linkOf().key} 1`;
+  const refused = await store.get(reference);
+  await worker(fileAt(30)).charge('customer 7', plan);
+  const renewed = await store.get(reference);
+
+  // PostgreSQL has no locks, so a node can delay its answer until that worker has paid. It then denies the spending.
+  const handle = ledger.handle.bind(ledger);
+  await store.set(refused);
+  ledger.sessions[0].used = 0n;
+  ledger.handle = async (path, init) => {
+    await (path.startsWith(`/api/intents/${refused.id}`) && store.set(renewed));
+    return handle(path, init);
+  };
+
+  const { state } = await worker(fileAt(30)).charge('customer 7', plan);
+  assert.deepEqual([state, books()], ['paid', ['10 01-01 02-01']]);
+});
