@@ -217,6 +217,16 @@ test('a node that denies a settled payment and its spending cannot get the time 
   assert.deepEqual([await charge(), books()], ['waiting payment', ['10 01-01 02-01']]);
 });
 
+test('a node that dates the session ahead cannot get more than a period served for one payment', async () => {
+  const { approve, charge, moveTo, ledger } = setup();
+  await approve();
+  ledger.sessions[0].start += 10 * 365 * 86_400;
+  assert.equal(await charge(), 'paid 10000000 2027-02-01');
+
+  moveTo('2027-02-01T00:00:00');
+  assert.equal(await charge(), 'waiting period');
+});
+
 test('a payment that loses its nonce during a repeat gets no other, since a worker may have signed the next number', async () => {
   const { approve, worker, charge, ledger, store, linkOf } = setup();
   await approve();
@@ -255,4 +265,28 @@ test('the highest fee needs no new approval, and an old file is an error that na
   assert.equal((await worker(fileAt(100)).charge('customer 7', plan)).state, 'paid');
   assert.equal((await worker().charge('customer 7', plan)).state, 'paid');
   assert.deepEqual(ledger.settled('pay').map(({ fee, nonce }) => [fee, nonce]), [[100_000n, 1n]]);
+});
+
+test('a payment that another worker signs for a new fee during a call does not count as lost', async () => {
+  const { approve, worker, books, ledger, store, linkOf } = setup();
+  await approve({ ...plan, amount: '25' });
+  ledger.leastFee = 30n;
+  await assert.rejects(worker().charge('customer 7', plan), /fee_raised/);
+
+  const reference = `subscription ${linkOf().key} 1`;
+  const refused = await store.get(reference);
+  await worker(fileAt(30)).charge('customer 7', plan);
+  const renewed = await store.get(reference);
+
+  // PostgreSQL has no locks, so a node can delay its answer until that worker has paid. It then denies the spending.
+  const handle = ledger.handle.bind(ledger);
+  await store.set(refused);
+  ledger.sessions[0].used = 0n;
+  ledger.handle = async (path, init) => {
+    await (path.startsWith(`/api/intents/${refused.id}`) && store.set(renewed));
+    return handle(path, init);
+  };
+
+  const { state } = await worker(fileAt(30)).charge('customer 7', plan);
+  assert.deepEqual([state, books()], ['paid', ['10 01-01 02-01']]);
 });
