@@ -1041,6 +1041,10 @@ describe('tools', () => {
     assert.deepEqual(await soldOf(McpServer1, {}, {}, [[1], null, new Date(0)]), [false, false, false]);
   });
 
+  test('the text that the SDK adds for a value that is not an object counts towards the size of a result', async () => {
+    assert.deepEqual(await soldOf(McpServer, {}, {}, [['x'.repeat(5 << 20)], ['x'.repeat(3 << 20)]]), [false, true]);
+  });
+
   for (const [name, Server] of Object.entries({ 'version 1': McpServer1, 'version 2': McpServer })) {
     test(`in ${name} of the SDK, a run that reports progress outlives its connection`, async () => {
       const ended = Promise.withResolvers();
