@@ -11,7 +11,7 @@ import { Connection } from './connection.js';
 import { Refusal, refusalBy } from './seller.js';
 import type { Call, Means, Seller } from './seller.js';
 
-// A value grows when it becomes text, and a host of the official SDK disconnects at a message of 10 MiB.
+// A result can grow when it is encoded again or a value becomes text, and a host of the official SDK disconnects at a message of 10 MiB.
 const maxConvertedBytes = maxResultBytes + (3 << 19);
 
 export class McpSeller implements Seller {
@@ -35,7 +35,12 @@ export class McpSeller implements Seller {
     if (offer !== undefined && Object(reply._meta?.[outcomeKey]).success !== true) {
       throw refusalBy(this.listing, offer.error);
     }
-    return { ...contentsOf(reply), ...(isFailure(reply) && { isError: true }) };
+
+    const contents = contentsOf(reply);
+    if (Buffer.byteLength(JSON.stringify(contents)) > maxConvertedBytes) {
+      throw new Refusal('The result is too large to be passed on.');
+    }
+    return { ...contents, ...(isFailure(reply) && { isError: true }) };
   }
 
   async check(): Promise<void> {
@@ -63,9 +68,5 @@ function contentsOf(reply: ToolResult): CallToolResult {
 }
 
 function withText(blocks: CallToolResult['content'], text: string): CallToolResult {
-  const content = [...blocks, { type: 'text' as const, text }];
-  if (Buffer.byteLength(JSON.stringify(content)) > maxConvertedBytes) {
-    throw new Refusal('The result is too large to be passed on as text.');
-  }
-  return { content };
+  return { content: [...blocks, { type: 'text', text }] };
 }
