@@ -7,6 +7,10 @@ import { after, before, test as unbounded } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
+import { networkOf } from '@phantom-paradox/core';
+import { openPurchaseStore } from '@phantom-paradox/x402';
+
+import { Purchases } from '../packages/x402/dist/purchases.js';
 import { readConfig } from '../packages/x402/dist/wallet/config.js';
 import { buyThroughKills } from './agent/kills.js';
 import { listen } from './agent/shop.js';
@@ -345,6 +349,24 @@ test("the entry starts the wallet without the terminal's PATH and directory", as
   const { stdout } = await run(command, ['entry', ...flags({ network: 'demo/network.json', key: 'ample.json' })], { cwd: net.directory });
   const wallet = await stage.connect({ ...JSON.parse(stdout).mcpServers.wallet, cwd: '/', env: { PATH: net.home } });
   assert.equal((await wallet.call('wallet_budget')).structuredContent.budget, '20 TUSD');
+  await wallet.host.close();
+});
+
+test('a payment that 0.11.0 makes after the entry is written is imported', async () => {
+  const journal = join(net.directory, 'upgraded');
+  mkdirSync(join(journal, 'answers'), { recursive: true });
+  await run(command, ['entry', ...flags({ journal })]);
+
+  // That copy is killed before it has stored the answer.
+  const reference = `${'a'.repeat(64)}.1`;
+  const payer = { network: networkOf(net.file).hash, wallet: owner.signer.address };
+  const attempt = new Purchases(await openPurchaseStore(join(journal, 'purchases')), payer).first(reference);
+  await attempt.add('claim', { reference, ...payer, url: 'mcp://shop/fixed', digest: '', mint: shop.otherMint, amount: '1000', time: 1 });
+  await attempt.add('end', { state: 'paid', id: 'id', amount: '1000', fee: '1' });
+
+  const wallet = await stage.start({ journal });
+  const { purchases, unclaimed } = await wallet.books();
+  assert.deepEqual([...purchases, ...unclaimed].map(({ ticket }) => ticket), [reference, reference]);
   await wallet.host.close();
 });
 

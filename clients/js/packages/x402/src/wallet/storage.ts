@@ -19,6 +19,8 @@ export interface Storage {
   readonly payer: Payer;
   readonly journal: Journal;
   readonly books: Books;
+  /** Imports the purchases of 0.11.0. Only a copy that serves does so, because that release can still be running when an entry is written. */
+  readonly migrate: () => Promise<void>;
   /** Leaves this copy's unfinished purchases to the others. */
   readonly close: () => void;
 }
@@ -35,6 +37,5 @@ export async function openStorage({ network, nodes, signer, wallet, journal: dir
   const journal = new Journal(database, copies);
   const books = new Books(database, payer);
 
-  await migrate(join(directory, 'answers'), payer, database, journal, books);
-  return { payer, journal, books, close: () => copies.close() };
+  return { payer, journal, books, migrate: () => migrate(join(directory, 'answers'), payer, database, journal, books), close: () => copies.close() };
 }
