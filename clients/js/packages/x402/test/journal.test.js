@@ -149,3 +149,22 @@ test('each state of a purchase of 0.11.0 is taken over', async (t) => {
   assert.deepEqual(again.books.total('mint'), { count: 4, sum: 32n });
   assert.deepEqual(again.journal.find(reference('b')).ending, { content: [text('b')] });
 });
+
+test('a purchase that 0.11.0 ends after its import keeps its result, or counts as received', async (t) => {
+  const { directory, open, sign, prove } = setUp(t);
+  const [kept, received] = [...'ab'].map((letter) => `${letter.repeat(64)}.1`);
+  await Promise.all([sign(kept), sign(received)]);
+  await open();
+
+  for (const reference of [kept, received]) {
+    await prove(reference);
+    mkdirSync(join(directory, 'answers', reference), { recursive: true });
+  }
+  writeFileSync(join(directory, 'answers', kept, 'answer'), JSON.stringify({ result: { content: [text('goods')] }, time: 1000 }));
+  writeFileSync(join(directory, 'answers', received, '0.received'), '');
+
+  const { journal, books, begin } = await open();
+  assert.deepEqual(journal.find(kept).ending, { content: [text('goods')] });
+  assert.deepEqual([kept, received].map((reference) => begin(reference.slice(0, 64)).kind), ['stopped', 'new']);
+  assert.deepEqual(books.total('mint'), { count: 2, sum: 16n });
+});

@@ -37,7 +37,11 @@ export async function migrate(answers: string, payer: Pick<Payer, 'purchases'>, 
 
   database.transaction(() => {
     for (const { ticket, purchase, isReceived, kept } of found) {
-      if (database.get('SELECT 1 FROM calls WHERE ticket = ? UNION SELECT 1 FROM payments WHERE ticket = ?', ticket, ticket) !== undefined) {
+      // A copy of 0.11.0 can have ended a purchase that was imported without a result, and that no call has continued.
+      const isStale = (isReceived || kept !== undefined) && database.run('DELETE FROM contents WHERE ticket = ? AND arguments IS NULL AND ending IS NULL', ticket);
+      if (isStale) {
+        database.run('DELETE FROM calls WHERE ticket = ?', ticket);
+      } else if (database.get('SELECT 1 FROM calls WHERE ticket = ? UNION SELECT 1 FROM payments WHERE ticket = ?', ticket, ticket) !== undefined) {
         continue;
       }
 
