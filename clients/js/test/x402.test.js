@@ -983,7 +983,14 @@ describe('tools', () => {
     const resource = (fields) => ({ type: 'resource', resource: { uri: 'file:///a', ...fields } });
     const whole = [{ type: 'text', text: '' }, { type: 'audio', data: 'AA==', mimeType: 'audio/wav' }, { type: 'resource_link', uri: 'file:///a', name: 'a' }, resource({ blob: 'AA==' })];
     const broken = ['goods', { type: 'text', text: undefined }, { type: 'image', data: 'data:image/png;base64,AA==', mimeType: 'image/png' }, resource({})];
-    const results = [{ content: whole }, { content: [], structuredContent: [] }, ...broken.map((block) => ({ content: [block] }))];
+    const link = (fields) => ({ ...whole[2], ...fields });
+    const annotated = (annotations) => link({ annotations });
+    whole.push(annotated({ audience: ['user'], priority: 1, lastModified: '2027-01-02T03:04:05.6+01:00' }), link({ title: undefined, size: 1, icons: [{ src: 'a', sizes: ['any'] }] }));
+    broken.push(
+      resource({ text: '', mimeType: null }), link({ size: '1' }), link({ description: null }), link({ _meta: null }), link({ icons: [{ src: 'a', theme: 'blue' }] }),
+      ...[null, { priority: 5 }, { audience: 'user' }, { lastModified: '2027-01-02' }, { lastModified: '2027-02-30T00:00:00Z' }].map(annotated),
+    );
+    const results = [{ content: whole }, { content: [], structuredContent: [] }, { content: [], isError: null }, ...broken.map((block) => ({ content: [block] }))];
     let next = 0;
     const { call, payments } = await toolOf(() => results[next++]);
     for (const result of results) {

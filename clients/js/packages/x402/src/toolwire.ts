@@ -46,7 +46,30 @@ function isBase64(value: unknown): boolean {
   }
 }
 
-/** Reports whether a block of content has the fields that MCP requires of its type. */
+/** JavaScript reads February 30 as a day in March, and the SDK rejects it. */
+function isTimestamp(value: unknown): boolean {
+  const [, day] = (isText(value) && /^(\d{4}-\d\d-\d\d)T([01]\d|2[0-3])(:[0-5]\d){2}(\.\d+)?(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$/.exec(value)) || [];
+  return day !== undefined && new Date(day).toJSON()?.startsWith(day) === true;
+}
+
+type Check = (value: unknown) => boolean;
+
+const oneOf = (...allowed: unknown[]): Check => (value) => allowed.includes(value);
+const listOf = (check: Check): Check => (value) => Array.isArray(value) && value.every(check);
+
+/** Returns a check of an object, each of whose fields may be missing, but not null. */
+const optional = (checks: Record<string, Check>): Check => (value) =>
+  isObject(value) && Object.entries(checks).every(([name, check]) => value[name] === undefined || check(value[name]));
+
+const isPriority: Check = (value) => typeof value === 'number' && value >= 0 && value <= 1;
+const isIcon: Check = (value) => isText(Object(value).src) && optional({ mimeType: isText, sizes: listOf(isText), theme: oneOf('light', 'dark') })(value);
+
+// The optional fields of each part of a result.
+const fitsBlock = optional({ _meta: isObject, annotations: optional({ audience: listOf(oneOf('user', 'assistant')), priority: isPriority, lastModified: isTimestamp }) });
+const fitsLink = optional({ title: isText, description: isText, mimeType: isText, size: Number.isFinite, icons: listOf(isIcon) });
+const fitsResource = optional({ _meta: isObject, mimeType: isText });
+
+/** Reports whether a block of content has the fields of its type. */
 function isContent(block: unknown): boolean {
   const { type, text, data, mimeType, uri, name, resource } = Object(block) as Record<string, unknown>;
   switch (type) {
@@ -56,17 +79,14 @@ function isContent(block: unknown): boolean {
     case 'audio':
       return isBase64(data) && isText(mimeType);
     case 'resource_link':
-      return isText(uri) && isText(name);
+      return isText(uri) && isText(name) && fitsLink(block);
     default:
-      return type === 'resource' && isObject(resource) && isText(resource['uri']) && (isText(resource['text']) || isBase64(resource['blob']));
+      return type === 'resource' && isObject(resource) && isText(resource['uri']) && (isText(resource['text']) || isBase64(resource['blob'])) && fitsResource(resource);
   }
 }
 
-/** Reports whether a value has the form of a result. It checks no optional field of a block. */
-export function isResult(value: unknown): boolean {
-  const { content = [] } = Object(value) as Record<string, unknown>;
-  return isObject(value) && Array.isArray(content) && content.every(isContent);
-}
+/** Reports whether a value has the form of a result. The SDK checks that only after the payment. */
+export const isResult: Check = optional({ isError: oneOf(true, false), content: listOf((block) => fitsBlock(block) && isContent(block)) });
 
 /** Reports whether a result is no answer: an error, or a request for more input. */
 export const isFailure = (result: ToolResult): boolean => Boolean(result.isError) || result['resultType'] === 'input_required';
