@@ -8,7 +8,8 @@ const web = new URL('../../../node/api/web/', import.meta.url);
 const contents = `
 export {
   anySignal, canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry,
-  describeStatus, entryRent, findLinks, formatRequestLink, parseCheckoutLink, signInWith, voids, watchWallets,
+  describeStatus, entryRent, findLinks, formatRequestLink, parseCheckoutLink, parseSubscriptionLink, signInWith,
+  subscriptionBudget, subscriptionOf, subscriptionTerm, voids, watchWallets,
 } from '@phantom-paradox/client';
 export {
   PARADOX_ERROR__CLIENT__UNREADABLE, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_LIED,
@@ -17,19 +18,19 @@ export {
   PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, PARADOX_ERROR__CLIENT__BID, PARADOX_ERROR__CLIENT__UNFINISHED,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__REFUSED,
   PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
-  createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, mintOf, networkHash,
-  parseAmount, parseIntentText, parseKey, parseNetworkFile, splitItem, wrappedSol,
+  createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, maxStandingLife, mintOf, networkHash,
+  parseAmount, parseIntentText, parseKey, parseNetworkFile, periodAt, splitItem, wrappedSol,
 } from '@phantom-paradox/core';
 export { refusesCluster, sendsItself } from '../packages/client/dist/clusters.js';
 export { maxProofBytes, proofSteps } from '@phantom-paradox/core/proof';
 export { encode } from 'uqr';
 `;
 const types = `export type {
-  AskFilter, AskPage, Bid, Lot, Notice, OutboxRecord, OutboxStore, Price,
+  AskFilter, AskPage, Bid, Lot, Notice, OutboxRecord, OutboxStore, PendingSession, Price, Session,
   Confirmed, ConfirmedPayment, Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, Refund, SentIntent, StandardWallet, VaultEntry, VaultFunds,
   VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
 } from '@phantom-paradox/client';
-export type { AskIntent, Intent, Mint, PayIntent, Signer } from '@phantom-paradox/core';
+export type { AskIntent, Intent, Mint, PayIntent, Period, Signer } from '@phantom-paradox/core';
 `;
 // The licences ask that their texts go along with the code.
 const bundled = ['@noble/curves', '@noble/hashes', '@scure/base', 'uqr'];

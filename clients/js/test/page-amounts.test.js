@@ -200,7 +200,7 @@ describe('a session', () => {
 
     const page = await stage.open(t, owner);
     await page.click('#tab-sessions');
-    await sees(page, '#keys li', /sessions in (TUSD and GEM|GEM and TUSD) together/);
+    await sees(page, '#keys li', /sessions in (TUSD and GEM|GEM and TUSD) end together/);
     assert.deepEqual(await page.locator('#keys button').allInnerTexts(), ['Revoke both', 'Revoke both']);
 
     await fill(page, 'open', { key, maxVolume: '2' });

@@ -1,5 +1,6 @@
 // The form that bids on an item or a lot.
 import { connected, signSteps } from "./account.js";
+import { checkRules } from "./amended.js";
 import { showBids } from "./auctions.js";
 import { keptBids } from "./bidstore.js";
 import { field, formAt } from "./controls.js";
@@ -41,6 +42,10 @@ async function bid({ item, lot }) {
   const [signer, { mint, amount }] = [connected(), readPrice(lot)];
   const page = await readPublicPage();
   await checkFunds(amount, mint);
+
+  // No node sees a bid, so one at an old fee would fail only when the seller takes it.
+  const changed = await checkRules();
+  if (changed) throw new Error(`${changed} Nothing was signed. Reload the page, and bid again.`);
 
   const terms = lot ? { lot, bids: keptBids().filter((kept) => kept.lot?.id === lot.id) } : { item, mint };
   await signSteps(async (options) => {

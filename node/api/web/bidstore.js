@@ -34,11 +34,24 @@ const key = () => `${storageKey("bids")}:${connected().address}`;
 /** @param {Bid[]} bids */
 const store = (bids) => localStorage.setItem(key(), JSON.stringify(bids.map((bid) => bid.link)));
 
+/**
+ * Reads a stored bid. A tab with a newer network file may have stored it. The list must not go on without it, since it may
+ * be an auction's best bid.
+ * @param {string} link
+ */
+function readKept(link) {
+  try {
+    return client.readBid(link);
+  } catch (cause) {
+    throw new Error("Another tab has added a bid under the network's newer rules. Reload this page to see your bids.", { cause });
+  }
+}
+
 /** Returns the received bids in the order of their arrival. It reads the storage each time, since other tabs add to it. */
 export function keptBids() {
   /** @type {string[]} */
   const links = JSON.parse(localStorage.getItem(key()) ?? "[]");
-  verified = new Map(links.map((link) => [link, verified.get(link) ?? client.readBid(link)]));
+  verified = new Map(links.map((link) => [link, verified.get(link) ?? readKept(link)]));
   return [...verified.values()].filter((bid) => secondsUntil(bid.expires) > -keptFor);
 }
 

@@ -14,27 +14,40 @@ const longestCode = 2953;
 /** The most characters of a label that fit beside the account on a phone. */
 const longestBeside = 24;
 
-/** @param {string | undefined} address */
-function drawReturn(address) {
-  at("checkout-return").hidden = true;
+/**
+ * Shows the way back that a link names.
+ * @param {HTMLElement} anchor
+ * @param {string | undefined} address
+ */
+export function drawReturn(anchor, address) {
+  anchor.hidden = true;
   if (address === undefined) return;
   try {
     const { host, href } = new URL(address);
-    Object.assign(at("checkout-return"), { href, textContent: `Back to ${host}`, hidden: false });
+    Object.assign(anchor, { href, textContent: `Back to ${host}`, hidden: false });
   } catch {
     // A way back that this browser cannot follow is left out.
   }
 }
 
 /**
- * Makes a request's label the heading. Without one, only the payee's address says who is paid, so it stays in view.
+ * Makes a link's label the page's heading, and returns it as it is shown.
+ * @param {string} label
+ */
+export function drawHeading(label) {
+  const name = plain(label).trim();
+  at("checkout-label").textContent = name;
+  at("checkout-label").classList.toggle("long", name.length > longestBeside);
+  return name;
+}
+
+/**
+ * Shows a request's label. Without one, only the payee's address says who is paid, so it stays in view.
  * @param {string} label
  * @param {string} to
  */
 function drawLabel(label, to) {
-  const name = plain(label).trim();
-  at("checkout-label").textContent = name;
-  at("checkout-label").classList.toggle("long", name.length > longestBeside);
+  const name = drawHeading(label);
   at(name ? "checkout-folded" : "checkout-facts").prepend(at("checkout-payee"));
   at("checkout-summary").textContent = name ? `To ${short(to)}, and details` : "Details";
 }
@@ -50,7 +63,7 @@ export function drawBill({ to, mint, amount, reference, label = "", returnUrl })
   drawLabel(label, to);
   at("checkout-to").textContent = to;
   at("checkout-reference").textContent = reference ?? "none";
-  drawReturn(returnUrl);
+  drawReturn(at("checkout-return"), returnUrl);
 
   const fits = location.href.length <= longestCode;
   at("checkout-code").closest("details")?.toggleAttribute("hidden", !fits);

@@ -111,6 +111,22 @@ export function readAddress(form, name, own) {
 }
 
 /**
+ * Returns the Solana addresses of a list, each once.
+ * @param {HTMLFormElement} form
+ * @param {string} name
+ */
+export function readAddresses(form, name) {
+  const input = field(form, name);
+  return [...new Set(input.value.match(/[^\s,;]+/g))].map((text, index) => {
+    try {
+      return parseKey(text);
+    } catch {
+      throw new FieldError(input, `Address ${index + 1} is not a valid Solana address. Check that you copied all of it.`);
+    }
+  });
+}
+
+/**
  * Returns the note of a payment, or undefined if there is none. An intent holds printable ASCII only.
  * The note is never changed without asking, because the payee may look for exactly that text.
  * @param {HTMLFormElement} form

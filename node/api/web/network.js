@@ -23,12 +23,17 @@ export let store;
 /** Each is called with a record of the outbox before it is stored, and so before its intent can go out. */
 export const recordListeners = /** @type {Set<(record: import("./paradox.js").OutboxRecord) => void>} */ (new Set());
 
-/** Reads the network file and makes the client. */
-export async function openNetwork() {
+/** Returns the network file that the page's address serves now. */
+export async function readNetworkFile() {
   const answer = await fetch("network.json", { cache: "no-store" }).catch(() => undefined);
   if (!answer?.ok)
     throw new Error("This node did not send its network file. Reload the page later, or use another node.");
-  const file = parseNetworkFile(await answer.text());
+  return parseNetworkFile(await answer.text());
+}
+
+/** Reads the network file and makes the client. */
+export async function openNetwork() {
+  const file = await readNetworkFile();
   const hash = networkHash(file);
   pin(hash);
 

@@ -11,6 +11,7 @@ import { attempt, report } from "./notice.js";
 import { createKeypairSigner, decodeHex, encodeHex, formatRequestLink } from "./paradox.js";
 import { newReference } from "./request.js";
 import { newShop, sale } from "./shop.js";
+import { subscribedMint } from "./subscribe.js";
 import { refreshVault } from "./vault.js";
 
 /** The genesis hash of Solana's mainnet. */
@@ -53,12 +54,12 @@ async function askFaucet(wish) {
 }
 
 /**
- * Returns the mint that the open checkout asks for, or else the first.
+ * Returns the mint that the open checkout or subscription asks for, or else the first.
  * @template {{ mint: string }} T
  * @param {readonly T[]} mints
  * @returns {T | undefined}
  */
-const preferred = (mints) => mints.find(({ mint }) => mint === requestedMint()) ?? mints[0];
+const preferred = (mints) => mints.find(({ mint }) => mint === (requestedMint() ?? subscribedMint())) ?? mints[0];
 
 /**
  * Gets a gift, with one of its tokens in the balance. A press after an interruption continues with the same gift.

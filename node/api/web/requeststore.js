@@ -34,8 +34,12 @@ function write(wallet, requests) {
  */
 export const keptRequests = (wallet) =>
   read(wallet).flatMap((stored) => {
-    const request = parseCheckoutLink(client.network, stored.link);
-    return request ? [{ ...stored, request }] : [];
+    try {
+      const request = parseCheckoutLink(client.network, stored.link);
+      return request ? [{ ...stored, request }] : [];
+    } catch {
+      return []; // A tab with a newer network file has made it in an added mint. It stays stored.
+    }
   });
 
 /**

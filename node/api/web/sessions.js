@@ -1,77 +1,100 @@
-// The list of sessions, and the forms that let another key spend, and that end its sessions.
-import { connected, onAccount, onState, signer as account } from "./account.js";
-import { submit } from "./activity.js";
-import { button, field, formAt, short, showRows } from "./controls.js";
+// The lists of the account's subscriptions and other sessions, and the form that ends the sessions of a key.
+import { connected } from "./account.js";
+import { button, formAt, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
-import { readAddress, readAmount } from "./input.js";
-import { client, mintNamed, money } from "./network.js";
-import { attempt, followNode, onSubmit } from "./notice.js";
-import { dateOf, lifetimeOptions } from "./time.js";
+import { readAddress } from "./input.js";
+import { money } from "./network.js";
+import { attempt, onSubmit } from "./notice.js";
+import { changeSession } from "./sessionform.js";
+import { describeTogether, onSessions, refreshSessions, revoke, sessions, tokensOf } from "./sessionstate.js";
+import { endSubscription, nameOf } from "./subscribed.js";
+import { asSubscription, describeLimit, describeNext, describePayees, mostOf, now } from "./terms.js";
+import { dateOf } from "./time.js";
 
-/** How long a session lasts unless the person chooses otherwise, in days, as in the clients. */
-const usualDays = 7;
-
-/** @param {string} key */
-const end = (key) =>
-  submit((options) => client.revokeSession({ signer: connected(), key }, options), `End the sessions of ${short(key)}`);
+/** @import { PendingSession, Session } from "./paradox.js" */
 
 /**
- * @param {{ key: string, expires: number }} session
- * @param {string} text
- * @param {{ key: string, mint: string }[]} all are the account's sessions. A revoke ends all that have its key.
+ * @param {string} key
+ * @param {HTMLElement} title
+ * @param {string[]} lines may have empty ones.
+ * @param {HTMLElement[]} buttons
  */
-function drawSession({ key, expires }, text, all) {
-  const expiry = make("span", "soft", `${expires * 1000 > Date.now() ? "ends" : "ended"} on ${dateOf(expires)}`);
-  const what = make("div", "", make("b", "", short(key)), make("span", "soft", text), expiry);
-  const tokens = [...new Set(all.filter((other) => other.key === key).map(({ mint }) => mintNamed(mint).symbol))];
-  if (tokens.length > 1) what.append(make("span", "soft", `Revoking ends this key's sessions in ${tokens.join(" and ")} together.`));
-
-  const label = tokens.length === 1 ? "Revoke" : tokens.length === 2 ? "Revoke both" : `Revoke all ${tokens.length}`;
-  const action = button(label, (pressed) => attempt(pressed, () => end(key)));
+function drawRow(key, title, lines, buttons) {
+  const what = make("div", "", title, ...lines.filter(Boolean).map((line) => make("span", "soft", line)));
   what.title = key;
-  return make("li", "", what, action);
+  return make("li", "", what, ...buttons);
 }
 
-const look = followNode(async () => {
-  if (account === undefined || at("sessions").hidden) return undefined;
-  const { address } = account;
-  const [live, pending] = await Promise.all([client.sessions(address), client.pendingSessions(address)]);
-  if (account?.address !== address) return undefined;
+/**
+ * Draws a session that is not a subscription.
+ * @param {Session | PendingSession} session
+ * @param {string[]} lines
+ * @param {HTMLElement[]} buttons stand before Revoke.
+ */
+function drawKey(session, lines, buttons) {
+  const { key, expires, standing } = session;
+  const payees = standing ? `can pay ${describePayees(session)}` : "";
+  const end = `${expires > now() ? "ends" : "ended"} on ${dateOf(expires)}`;
 
-  const all = [...live, ...pending];
-  const rows = [
-    ...live.map((session) => {
-      const { mint, used, maxVolume, revoke } = session;
-      return drawSession(session, `has spent ${money(used, mint)} of ${money(maxVolume, mint)}${revoke && "; is being revoked"}`, all);
-    }),
-    ...pending.map((session) => drawSession(session, `pending, for ${money(session.maxVolume, session.mint)}`, all)),
-  ];
-  showRows(at("keys"), rows, "No other key can spend for you.");
-  return undefined;
-});
+  const { length } = tokensOf(key);
+  const label = length === 1 ? "Revoke" : length === 2 ? "Revoke both" : `Revoke all ${length}`;
+  const action = button(label, (pressed) => attempt(pressed, () => revoke(key)));
+  return drawRow(key, make("b", "", short(key)), [...lines, payees, end, describeTogether(key)], [...buttons, action]);
+}
 
-/** Wires the list and the forms. */
+/** @param {Session} session */
+function drawLive(session) {
+  const { mint, used, maxVolume, expires, standing } = session;
+  const { period, renews = expires, nonce } = standing ?? {};
+  const spent = `has spent ${money(used, mint)} of ${money(maxVolume, mint)}${period ? ` this ${period}` : ""}`;
+  const lines = [spent + (session.revoke && "; is being revoked"), renews < expires ? `renews on ${dateOf(renews)}` : ""];
+  if (standing === undefined || session.revoke || expires <= now()) return drawKey(session, lines, []);
+
+  const change = button("Change", () => changeSession(session.key, mint));
+  change.dataset.id = `${nonce}`;
+  return drawKey(session, lines, [change]);
+}
+
+/** @param {PendingSession} session */
+function drawPending(session) {
+  const limit = session.standing ? describeLimit(session) : money(session.maxVolume, session.mint);
+  return drawKey(session, [`pending, ${session.standing?.replaces === undefined ? "for" : "a change to"} ${limit}`], []);
+}
+
+/** @param {Session} session */
+function drawSubscription(session) {
+  const subscription = asSubscription(session);
+  if (subscription === undefined) return [];
+
+  const { key, mint, used, standing: { start = 0 } = {} } = session;
+  const { to, amount, per, ends } = subscription;
+  const name = nameOf(key, to);
+  const title = make("b", "", `${money(amount, mint)} each ${per} to ${short(to)}`);
+  const most = `It can take at most ${describeLimit(session)} with fees, and ${money(mostOf(session, { start, used }), mint)} until it ends on ${dateOf(ends)}.`;
+  const lines = session.revoke ? ["You have ended it. The network is about to confirm that."] : [describeNext(subscription), most, describeTogether(key)];
+
+  const end = button("End it", (pressed) => attempt(pressed, () => endSubscription(key, to)));
+  const row = drawRow(key, title, lines, [end]);
+  if (name) title.after(make("span", "", make("q", "", make("bdi", "", name))));
+  return [row];
+}
+
+function draw() {
+  const { live = [], pending = [] } = sessions ?? {};
+  const subscriptions = live.flatMap(drawSubscription);
+  at("subscriptions").hidden = subscriptions.length === 0;
+  showRows(at("subscribed"), subscriptions);
+
+  const rows = [...live.filter((session) => !asSubscription(session)).map(drawLive), ...pending.map(drawPending)];
+  const none = subscriptions.length > 0 ? "Only your subscriptions can spend for you." : "No other key can spend for you.";
+  showRows(at("keys"), rows, sessions && none);
+}
+
+/** Wires the lists and the form. */
 export function startSessions() {
-  at("tab-sessions").addEventListener("click", look);
-  onAccount(() => {
-    showRows(at("keys"), []);
-    look();
-  });
-  onState(look);
+  at("tab-sessions").addEventListener("click", refreshSessions);
+  onSessions(draw);
 
-  const open = formAt("open");
-  field(open, "lifetime").append(...lifetimeOptions(client.file.maxAge.session, usualDays));
-  onSubmit(open, async () => {
-    const signer = connected();
-    const mint = mintNamed(field(open, "mint").value);
-    const key = readAddress(open, "key", signer.address);
-    const session = { signer, key, mint: mint.mint, maxVolume: readAmount(open, mint, "maxVolume") };
-    const lifetime = Number(field(open, "lifetime").value);
-    await submit((options) => client.openSession({ ...session, lifetime, actions: ["buy", "cancel", "pay"] }, options));
-  });
-
-  const revoke = formAt("revoke");
-  onSubmit(revoke, async () => {
-    await end(readAddress(revoke, "key", connected().address));
-  });
+  const form = formAt("revoke");
+  onSubmit(form, () => revoke(readAddress(form, "key", connected().address)));
 }

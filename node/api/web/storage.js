@@ -17,7 +17,7 @@ function sizeOf(storage) {
 }
 
 /** @param {OutboxRecord} record */
-const expiryOf = ({ text }) => Number(/^expires: (\d+)$/m.exec(text)?.[1]);
+const expiryOf = ({ text }) => Number(/^expires: (\d+)/m.exec(text)?.[1]);
 
 /** @param {OutboxRecord} record */
 const isRefund = ({ reference }) => reference.startsWith("refund ");

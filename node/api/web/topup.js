@@ -25,6 +25,7 @@ import { funds, readVault, refreshVault } from "./vault.js";
  * @property {string} name is the same in every tab that shows the order.
  * @property {bigint} amount
  * @property {string} mint
+ * @property {string} [noun] names what is signed after the deposit, if that is not a payment.
  */
 
 /**
@@ -85,11 +86,11 @@ export function topUpOf({ name, amount, mint }) {
  * @param {bigint} topUp
  * @param {string} mint
  */
-export function explainTopUp(topUp, mint) {
+export function explainTopUp(topUp, mint, noun = "payment") {
   const source = `The missing ${money(topUp, mint)} comes from your wallet.`;
   const rent = sol(((entryRent.most + milliSol - 1n) / milliSol) * milliSol);
   return heldOf(mint)?.entry
-    ? `${source} You sign twice: the deposit, and then the payment.`
+    ? `${source} You sign twice: the deposit, and then the ${noun}.`
     : `${source} You sign three times, because a first deposit opens your entry, for up to ${rent} of rent.`;
 }
 
@@ -169,7 +170,7 @@ async function inspect(order) {
 
   const note = readNote(order.mint);
   const what = isFresh(note) && note?.move !== "open" ? "your deposit" : "what Solana shows in your entry";
-  return { waits: `Waiting for the network to count ${what}. The payment comes next.` };
+  return { waits: `Waiting for the network to count ${what}. The ${order.noun ?? "payment"} comes next.` };
 }
 
 /**

@@ -1,6 +1,7 @@
 // The wallet page. It trusts the network file and what it can prove by it. Each part has a file of its own.
 import { startAccount } from "./account.js";
 import { startActivity } from "./activity.js";
+import { startAmended } from "./amended.js";
 import { startAuctions } from "./auctions.js";
 import { startBalances } from "./balances.js";
 import { startBids } from "./bids.js";
@@ -22,9 +23,12 @@ import { startPractice } from "./practice.js";
 import { startReceived } from "./received.js";
 import { startRequest } from "./request.js";
 import { startSell } from "./sell.js";
+import { startSessionForm } from "./sessionform.js";
 import { startSessions } from "./sessions.js";
+import { startSessionState } from "./sessionstate.js";
 import { startSpent } from "./spent.js";
 import { watchPointer } from "./steady.js";
+import { startSubscribe } from "./subscribe.js";
 import { startVault } from "./vault.js";
 import { startWalletApps } from "./walletapps.js";
 
@@ -36,6 +40,7 @@ document.addEventListener("input", reviewNotice);
 
 async function start() {
   await openNetwork();
+  startAmended();
   startAccount();
   startActivity();
   startOutbox();
@@ -51,8 +56,11 @@ async function start() {
   startSell();
   startBids();
   startAuctions();
+  startSessionState();
   startSessions();
+  startSessionForm();
   startCheckout();
+  startSubscribe();
   startDeal();
   startCards();
   startConnect();

@@ -1,0 +1,164 @@
+// Standing budgets and subscriptions on the wallet page, on a phone's screen in headless Chromium.
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+
+import { createSubscriptions } from '@phantom-paradox/client/subscriptions';
+import { createKeypairSigner } from '@phantom-paradox/core';
+
+import { bounded, fill, fits, isIdle, press, sees, startStage, until } from './phone.js';
+
+let stage, client, shop, merchant;
+
+before(async () => {
+  stage = await startStage();
+  ({ client } = stage);
+  shop = await stage.counted('shop');
+  merchant = createSubscriptions(client, { secret: 'the secret of the shop, which has 32 bytes', to: shop.address, page: stage.address });
+}, bounded);
+after(() => stage?.stop(), bounded);
+
+const plan = { mint: 'TUSD', amount: '10', per: 'month' };
+const keyOf = (seed) => createKeypairSigner(new Uint8Array(32).fill(seed));
+const keyIn = (link) => /key=(\w+)/.exec(link)[1];
+const settles = async (sending) => client.waitFor(await sending, 'settled', until());
+
+/** Waits until a wallet's sessions have settled and pass a test, and returns them. */
+async function sessionsOnce ({ address }, passes) {
+  const waiting = until();
+  for (;;) {
+    const listed = await client.sessions(address, waiting);
+    if (listed.every(({ confirmed }) => !confirmed) && passes(listed)) return listed;
+  }
+}
+
+describe('the session form', () => {
+  test('opens a budget with a period and payees, and Change replaces only what was changed', bounded, async (t) => {
+    const [owner, key] = [await stage.counted('owner'), keyOf(1)];
+    const page = await stage.open(t, owner);
+    await page.click('#tab-sessions');
+    await fill(page, 'open', { key: key.address, maxVolume: '5', payees: `${shop.address}\nnobody` });
+    await page.selectOption('#open [name=period]', 'day');
+    await press(page, 'Open the session');
+    await sees(page, '#mistake', 'Address 2 is not a valid Solana address');
+
+    await fill(page, 'open', { payees: shop.address });
+    await sees(page, '#open-summary', /up to 5 TUSD each day, to only \w{6}….*at most 1830 TUSD in all/);
+    await fits(page, 'budget-form');
+    await press(page, 'Open the session');
+    const [first] = await sessionsOnce(owner, (listed) => listed.length === 1);
+    assert.deepEqual([first.maxVolume, first.standing.period, first.standing.payees], [5_000_000n, 'day', [shop.address]]);
+    assert.equal(first.expires - first.standing.start, 366 * 86_400, 'the life');
+
+    await stage.pay({ signer: key }, shop, '2', { from: owner.address });
+    await sees(page, '#keys li', /has spent 2.002 TUSD of 5 TUSD this day.*renews on/);
+    await press(page, 'Change');
+    await sees(page, '#open-text', 'can pay up to 5 TUSD each day');
+    await fill(page, 'open', { maxVolume: '8' });
+    await fits(page, 'budget-change');
+    await press(page, 'Change the terms');
+    const [second] = await sessionsOnce(owner, ([{ maxVolume }]) => maxVolume === 8_000_000n);
+    assert.deepEqual([second.used, second.expires, second.standing.payees, second.actions], [2_002_000n, first.expires, [shop.address], first.actions]);
+  });
+
+  test('replaces no terms that it has not shown', bounded, async (t) => {
+    const [owner, key] = [await stage.counted('careful'), keyOf(2).address];
+    const budget = (maxVolume) => settles(client.setBudget({ signer: owner.signer, key, mint: 'TUSD', maxVolume, period: 'day', payees: [shop.address] }));
+    await budget('5');
+    const page = await stage.open(t, owner);
+    await page.click('#tab-sessions');
+    await fill(page, 'open', { key, maxVolume: '50' });
+    await page.selectOption('#open [name=period]', 'day');
+    await press(page, 'Open the session');
+    await sees(page, '#notice-text', 'has a session in TUSD already, so nothing was signed. Press Change');
+
+    await press(page, 'Change');
+    await budget('1'); // Another device lowers it.
+    await press(page, 'Change the terms');
+    await sees(page, '#notice-text', 'has changed meanwhile, so nothing was signed');
+    assert.equal(page.prompts, 0, 'signatures');
+  });
+});
+
+describe('a subscription', () => {
+  test('begins with a deposit, is charged, listed, given a new price, and ended', bounded, async (t) => {
+    const { file, signer: { address } } = await stage.net.fundedWallet('reader');
+    const label = '<b>Daily</b> News';
+    const link = merchant.create('reader', { ...plan, label, message: '<img src=x> All articles', returnUrl: 'https://news.example/thanks' });
+    const page = await stage.open(t, { file, address }, link);
+    await sees(page, '#subscribe-funds', 'You sign three times');
+    assert.equal(await page.innerText('#checkout-label'), label);
+    assert.match(await page.textContent('#subscribe'), /10 TUSD each month[^]*<img src=x> All[^]*At most10.1 TUSD each month[^]*at most 12, or 121.2 TUSD in all/);
+    await fits(page, 'subscribe');
+    assert.equal(page.prompts, 0, 'signatures before the press');
+
+    await press(page, 'Deposit 10.01 TUSD and subscribe');
+    await sees(page, '#subscribe-title', 'Subscribed');
+    await sessionsOnce({ address }, (listed) => listed.length === 1);
+    const charge = await merchant.charge('reader', plan, until());
+    assert.deepEqual([charge.state, charge.wallet], ['paid', address]);
+    await sees(page, '#subscribe-state', 'The next charge can come on');
+    await fits(page, 'subscribed');
+
+    await page.getByRole('link', { name: 'Go to my wallet' }).click();
+    await sees(page, '#subscribed li', /10 TUSD each month to .*<b>Daily<\/b> News.*next charge can come on.*at most 10.1 TUSD each month with fees/);
+    await sees(page, '#intents li', /10 TUSD.*Subscription from/);
+    await fits(page, 'subscriptions');
+
+    await page.goto(merchant.create('reader', { ...plan, amount: '12' }));
+    await sees(page, '#subscribe-terms', /You have now10 TUSD each month.*You would have12 TUSD each month/);
+    await fits(page, 'new-price');
+    await press(page, 'Approve the new terms');
+    await sessionsOnce({ address }, ([{ maxVolume }]) => maxVolume === 12_120_000n);
+
+    await isIdle(page);
+    await press(page, 'End the subscription');
+    await sessionsOnce({ address }, (listed) => listed.length === 0);
+    await sees(page, '#subscribe-title', /^Subscription$/);
+    assert.equal(page.prompts, 5, 'signatures: the entry, the deposit, two approvals and the end');
+  });
+
+  test('is approved with one button, and ended in the list of another browser', bounded, async (t) => {
+    const customer = await stage.counted('customer');
+    const page = await stage.open(t, customer, merchant.create('customer', { ...plan, per: 'week' }));
+    await page.getByRole('button', { name: 'Subscribe', exact: true }).dblclick();
+    await sees(page, '#subscribe-title', 'Subscribed');
+    assert.equal(page.prompts, 1, 'signatures');
+
+    const other = await stage.open(t, customer);
+    await sees(other, '#subscribed li', /10 TUSD each week.*can come at any time/);
+    await press(other, 'End it');
+    await sessionsOnce(customer, (listed) => listed.length === 0);
+    await other.locator('#subscriptions').waitFor({ state: 'hidden' });
+  });
+
+  test("shows what its key has already, and ends or replaces that only on the person's press", bounded, async (t) => {
+    const owner = await stage.counted('agent owner');
+    const link = merchant.create('taken', plan);
+    const terms = { signer: owner.signer, key: keyIn(link), mint: 'TUSD', maxVolume: '3', payees: [keyOf(3).address] };
+    await settles(client.setBudget({ ...terms, period: 'month' }));
+
+    const page = await stage.open(t, owner, link);
+    await sees(page, '#subscribe-state', 'replaces a permission that you gave for something else');
+    await sees(page, '#subscribe-terms', /You have nowa session that can pay up to 3 TUSD each month/);
+
+    await page.goto(merchant.create('taken', { ...plan, per: 'day' }));
+    await sees(page, '#subscribe-state', 'End those first');
+    assert.deepEqual([await page.locator('#subscribe-approve').isVisible(), page.prompts], [false, 0]);
+    await press(page, 'End the earlier session');
+    await press(page, 'Subscribe');
+    await sessionsOnce(owner, ([session]) => session?.standing.period === 'day');
+  });
+
+  test('is not approved by a receive-only entry, or from a damaged link', bounded, async (t) => {
+    const till = await stage.counted('till');
+    await client.receiveOnly({ signer: till.signer, mint: 'TUSD' }, until());
+    const link = merchant.create('till', plan);
+    const page = await stage.open(t, till, link);
+    await sees(page, '#subscribe-funds', 'receive-only, so it cannot pay');
+    assert.equal(await page.locator('#subscribe button:visible').count(), 0, 'buttons');
+
+    await page.goto(merchant.create('other', { ...plan, mint: 'GEM' }).replace('per=month', 'per=year'));
+    await sees(page, '#subscribe-title', 'This link cannot be used');
+    assert.equal(await page.locator('#subscribe button:visible').count(), 0, 'buttons');
+  });
+});

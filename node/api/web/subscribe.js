@@ -1,0 +1,265 @@
+// What the link of a subscription opens (docs/spec/subscriptions.md). One button approves it, and one ends it. Opening
+// the link signs nothing.
+import { connected, onState, readState, signer, state } from "./account.js";
+import { onActivity } from "./activity.js";
+import { drawHeading, drawReturn } from "./bill.js";
+import { buttonAt, say, short, showRows } from "./controls.js";
+import { at, make } from "./dom.js";
+import { describeReceiveOnly, isClosing, refuseReceiveOnly } from "./entry.js";
+import { client, money, storageKey } from "./network.js";
+import { attempt, explainLink } from "./notice.js";
+import { parseSubscriptionLink, subscriptionBudget, subscriptionTerm } from "./paradox.js";
+import { quote } from "./quote.js";
+import { describeTogether, liveOf, onSessions, readSessions, revoke, sessions, setBudget } from "./sessionstate.js";
+import { endSubscription, keepName } from "./subscribed.js";
+import { asSubscription, describeNext, describeTerms, now } from "./terms.js";
+import { dateOf } from "./time.js";
+import { depositAndPay, explainTopUp, topUpOf } from "./topup.js";
+import { onVault } from "./vault.js";
+
+/** @import { Session } from "./paradox.js" */
+
+/** @typedef {NonNullable<ReturnType<typeof parseSubscriptionLink>>} Link */
+
+/**
+ * @typedef {object} Stage
+ * @property {"visitor" | "own" | "checking" | "new" | "pending" | "active" | "change" | "conflict" | "ending"} name
+ * @property {Session} [session] is what the link's key has now.
+ */
+
+/** How long before its end a subscription can be extended, in seconds. */
+const lastDays = 31 * 86_400;
+
+const titles = { change: "New terms", pending: "Subscribing…", active: "Subscribed", ending: "Ending…" };
+
+/** The link that is shown. @type {Link | undefined} */
+let current;
+
+/** Returns the mint of the subscription that is shown, if there is one. */
+export const subscribedMint = () => current?.mint;
+
+/**
+ * Returns what the connected account can do with a link.
+ * @param {Link} link
+ * @returns {Stage}
+ */
+function stageOf({ to, key, mint, per, maxVolume }, among = sessions) {
+  if (signer === undefined) return { name: "visitor" };
+  if (signer.address === to || signer.address === key) return { name: "own" };
+  if (among === undefined || state === undefined) return { name: "checking" };
+
+  const live = liveOf(among, key);
+  const session = live.find((other) => other.mint === mint) ?? live.at(0);
+  if (session?.revoke) return { name: "ending", session };
+  if (among.pending.some((other) => other.key === key)) return { name: "pending", session };
+  if (session === undefined) return { name: "new" };
+  if (session.mint !== mint || session.standing?.period !== per) return { name: "conflict", session };
+
+  const isSame = asSubscription(session)?.to === to && session.maxVolume === maxVolume;
+  return { name: isSame ? "active" : "change", session };
+}
+
+/**
+ * Returns the end and the number of periods that an approval would have.
+ * @param {Link} link
+ * @param {Stage} stage
+ */
+function termOf({ per }, { name, session }) {
+  const start = name === "conflict" ? undefined : session?.standing?.start;
+  return subscriptionTerm(per, Math.max(now(), start ?? 0), start);
+}
+
+/** @param {Link} link */
+const orderOf = ({ key, amount, mint }) => ({ name: `${storageKey("subscription")} ${key}`, amount, mint, noun: "approval" });
+
+/** @param {Session} session */
+function describeSession(session) {
+  const subscription = asSubscription(session);
+  if (subscription === undefined) return `a session that can pay ${describeTerms(session)}`;
+  return `${money(subscription.amount, session.mint)} each ${subscription.per} to ${short(subscription.to)}`;
+}
+
+/**
+ * Returns the sentences below the price.
+ * @param {Link} link
+ * @param {Stage} stage
+ */
+function describeStage(link, { name, session }) {
+  const subscription = session && asSubscription(session);
+  const isOther = subscription?.to !== link.to;
+  const rule = "The payee takes each payment from your balance without asking you again. You can end it at any time.";
+  return {
+    visitor: rule,
+    new: rule,
+    own: "This is your own link. Send it to the customer.",
+    checking: "Checking whether you have subscribed…",
+    pending: "You have signed. Waiting for the network…",
+    active: subscription ? describeNext(subscription) : "",
+    change: isOther
+      ? "Careful: this link replaces a permission that you gave for something else, which then stops working."
+      : "You have this subscription on other terms. They stay until you approve the new ones.",
+    conflict: "The key of this link has other terms, which these cannot replace. End those first, and then subscribe.",
+    ending: "You have ended it. The network is about to confirm that.",
+  }[name];
+}
+
+/**
+ * Shows the terms, and beside them those that the key has now if they differ.
+ * @param {Link} link
+ * @param {Stage} stage
+ */
+function drawTerms(link, stage) {
+  const { to, mint, amount, per, maxVolume, message } = link;
+  const { name, session } = stage;
+  const { ends, periods } = termOf(link, stage);
+  const { fee, balance } = quote(amount, mint);
+
+  /** @type {[string, string, string?][]} */
+  const facts = message === undefined ? [] : [["For", message]];
+  if (session && (name === "change" || name === "conflict")) {
+    facts.push(["You have now", describeSession(session)], ["You would have", `${money(amount, mint)} each ${per} to ${short(to)}`]);
+  }
+  facts.push(["To", to, "mono"], ["Network fee", `${money(fee, mint)} per charge`]);
+  facts.push(["At most", `${money(maxVolume, mint)} each ${per}, even if the fee rises`]);
+
+  if (session && (name === "active" || name === "ending")) {
+    if (name === "active") facts.push(["Ends", dateOf(session.expires)]);
+  } else {
+    if (session === undefined) facts.push(["First charge", "can come at once"]);
+    facts.push(["Charges", `at most ${periods.toLocaleString()}, or ${money(BigInt(periods) * maxVolume, mint)} in all`], ["Ends", dateOf(ends)]);
+  }
+  if (balance !== undefined) facts.push(["Your balance", money(balance, mint)]);
+  showRows(at("subscribe-terms"), facts.flatMap(([term, value, style]) => [make("dt", "", term), make("dd", style, value)]));
+}
+
+/**
+ * Reports whether the account has an entry that can pay.
+ * @param {string} mint
+ */
+const canPayIn = (mint) => Boolean(state?.entries.some((entry) => entry.mint === mint)) && !isClosing(mint) && !describeReceiveOnly(mint);
+
+/**
+ * Signs the terms of a link, after a deposit of at most `topUp`.
+ * @param {Link} link
+ * @param {Session | undefined} shown is the session that the approval replaces.
+ * @param {bigint} topUp
+ */
+async function approve(link, shown, topUp) {
+  const { to, key, mint, amount, per, label = "" } = link;
+  const { address } = connected();
+  await readState();
+  refuseReceiveOnly(mint);
+
+  const pay = async () => {
+    if (link !== current || signer?.address !== address) return;
+    await setBudget({ ...subscriptionBudget(link), key, mint }, shown, `Subscribe for ${money(amount, mint)} each ${per} to ${short(to)}`);
+    if (signer?.address === address) keepName({ key, to, label });
+  };
+  const stage = async () => {
+    const { name } = stageOf(link, await readSessions());
+    if (link !== current) return "ended";
+    return name === "new" ? "open" : name === "pending" || name === "active" ? "own" : "ended";
+  };
+  await depositAndPay({ ...orderOf(link), ended: "Nothing was approved, because this subscription has changed.", pay, stage }, topUp);
+}
+
+/**
+ * Shows a button, or hides it if it has no label.
+ * @param {string} id
+ * @param {string} label
+ * @param {() => Promise<unknown>} task
+ */
+function drawButton(id, label, task) {
+  const shown = buttonAt(id);
+  shown.hidden = label === "";
+  shown.onclick = () => attempt(shown, task);
+  say(shown, label);
+}
+
+/**
+ * Shows what the next charge lacks, and returns the deposit that the button makes.
+ * @param {Link} link
+ * @param {Stage} stage
+ */
+function drawFunds(link, { name }) {
+  const { amount, mint } = link;
+  const topUp = name === "new" ? topUpOf(orderOf(link)) : 0n;
+  const { warning } = name === "new" || name === "active" ? quote(amount, mint) : { warning: "" };
+  const remedy = describeReceiveOnly(mint) ? "" : canPayIn(mint) ? " Add money below, or the charge will fail." : " Add money below first.";
+
+  at("subscribe-funds").className = topUp > 0n ? "remedy" : "warning";
+  say(at("subscribe-funds"), topUp > 0n ? explainTopUp(topUp, mint, "approval") : warning && warning + remedy);
+  return { topUp, lacks: topUp === 0n && warning !== "" };
+}
+
+/**
+ * Returns the label of the button that approves a link, or "" if there is nothing to approve.
+ * @param {Link} link
+ * @param {Stage} stage
+ * @param {bigint} topUp
+ */
+function labelOf(link, stage, topUp) {
+  const { name, session } = stage;
+  if (topUp > 0n) return `Deposit ${money(topUp, link.mint)} and subscribe`;
+  if (name === "new") return canPayIn(link.mint) ? "Subscribe" : "";
+  if (name === "change") return "Approve the new terms";
+  if (name !== "active" || session === undefined || session.expires > now() + lastDays) return "";
+
+  const { ends } = termOf(link, stage);
+  return ends > session.expires ? `Extend it until ${dateOf(ends)}` : "";
+}
+
+function draw() {
+  const link = current;
+  if (link === undefined) return;
+
+  const stage = stageOf(link);
+  const { name, session } = stage;
+  const { topUp, lacks } = drawFunds(link, stage);
+  document.body.dataset.checkout = lacks ? "short" : name === "active" ? "done" : "open";
+  say(at("subscribe-title"), Object(titles)[name] ?? "Subscription");
+  say(at("subscribe-state"), describeStage(link, stage));
+  drawTerms(link, stage);
+
+  const isOwn = session !== undefined && asSubscription(session)?.to === link.to;
+  const canEnd = name === "active" || name === "conflict" || (name === "change" && isOwn);
+  const end = () => (isOwn ? endSubscription(link.key, link.to) : revoke(link.key));
+  drawButton("subscribe-approve", labelOf(link, stage, topUp), () => approve(link, session, topUp));
+  drawButton("subscribe-end", canEnd ? (isOwn ? "End the subscription" : "End the earlier session") : "", end);
+  say(at("subscribe-together"), canEnd ? describeTogether(link.key) : "");
+  at("subscribe-apps").hidden = signer !== undefined;
+}
+
+/** @param {unknown} error */
+function drawInvalid(error) {
+  document.body.dataset.checkout = "invalid";
+  say(at("subscribe-title"), "This link cannot be used");
+  say(at("subscribe-state"), explainLink(error));
+}
+
+/** Shows the subscription of the page's address, if it has one. The checkout has just cleared what the two share. */
+function open() {
+  current = undefined;
+  at("subscribe").hidden = false;
+  try {
+    current = parseSubscriptionLink(client.network, location.hash);
+  } catch (error) {
+    drawInvalid(error);
+    return;
+  }
+
+  at("subscribe").hidden = current === undefined;
+  if (current === undefined) return;
+
+  drawHeading(current.label ?? "");
+  drawReturn(at("subscribe-return"), current.returnUrl);
+  say(at("subscribe-price"), `${money(current.amount, current.mint)} each ${current.per}`);
+  draw();
+}
+
+/** Opens a subscription now and whenever the page's address gets one. It must start after the checkout. */
+export function startSubscribe() {
+  for (const on of [onSessions, onState, onVault, onActivity]) on(draw);
+  window.addEventListener("hashchange", open);
+  open();
+}
