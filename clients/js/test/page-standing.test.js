@@ -42,7 +42,7 @@ describe('the session form', () => {
     await sees(page, '#mistake', 'Address 2 is not a valid Solana address');
 
     await fill(page, 'open', { payees: shop.address });
-    await sees(page, '#open-summary', /up to 5 TUSD each day, to only \w{6}….*at most 1830 TUSD in all/);
+    await sees(page, '#open-summary', /pay only \w{6}…\w{4}, up to 5 TUSD each day.*at most 1830 TUSD in all/);
     await fits(page, 'budget-form');
     await press(page, 'Open the session');
     const [first] = await sessionsOnce(owner, (listed) => listed.length === 1);
@@ -50,9 +50,9 @@ describe('the session form', () => {
     assert.equal(first.expires - first.standing.start, 366 * 86_400, 'the life');
 
     await stage.pay({ signer: key }, shop, '2', { from: owner.address });
-    await sees(page, '#keys li', /has spent 2.002 TUSD of 5 TUSD this day.*renews on/);
+    await sees(page, '#keys li', /has spent 2.002 TUSD of 5 TUSD for this day.*renews on/);
     await press(page, 'Change');
-    await sees(page, '#open-text', 'can pay up to 5 TUSD each day');
+    await sees(page, '#open-text', 'up to 5 TUSD each day');
     await fill(page, 'open', { maxVolume: '8' });
     await fits(page, 'budget-change');
     await press(page, 'Change the terms');
@@ -100,12 +100,12 @@ describe('a subscription', () => {
     await fits(page, 'subscribed');
 
     await page.getByRole('link', { name: 'Go to my wallet' }).click();
-    await sees(page, '#subscribed li', /10 TUSD each month to .*<b>Daily<\/b> News.*next charge can come on.*at most 10.1 TUSD each month with fees/);
+    await sees(page, '#subscribed li', /10 TUSD each month to .*<b>Daily<\/b> News.*next charge can come on.*needs 10.01 TUSD.*at most 10.1 TUSD each month with fees/);
     await sees(page, '#intents li', /10 TUSD.*Subscription from/);
     await fits(page, 'subscriptions');
 
     await page.goto(merchant.create('reader', { ...plan, amount: '12' }));
-    await sees(page, '#subscribe-terms', /You have now10 TUSD each month.*You would have12 TUSD each month/);
+    await sees(page, '#subscribe-terms', /You now have10 TUSD each month.*You would have12 TUSD each month/);
     await fits(page, 'new-price');
     await press(page, 'Approve the new terms');
     await sessionsOnce({ address }, ([{ maxVolume }]) => maxVolume === 12_120_000n);
@@ -139,7 +139,7 @@ describe('a subscription', () => {
 
     const page = await stage.open(t, owner, link);
     await sees(page, '#subscribe-state', 'replaces a permission that you gave for something else');
-    await sees(page, '#subscribe-terms', /You have nowa session that can pay up to 3 TUSD each month/);
+    await sees(page, '#subscribe-terms', /You now havea session that can pay only .*, up to 3 TUSD each month/);
 
     await page.goto(merchant.create('taken', { ...plan, per: 'day' }));
     await sees(page, '#subscribe-state', 'End those first');

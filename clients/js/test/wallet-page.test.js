@@ -716,7 +716,7 @@ test('an item goes into the vault, is sold, and its buyer takes it out; each see
   assert.deepEqual(has.map((i) => [i.mint, i.inVault]), [[item, false]]);
 });
 
-/** Serves the page as files, the way that docs/wallet.md tells, with the given text as network file. */
+/** Serves the page as files, the way that docs/wallet-page.md tells, with the given text as network file. */
 async function serveFiles (t, network) {
   const web = new URL('../../../node/api/web/', import.meta.url);
   const html = await readFile(new URL('wallet.html', web), 'utf8');

@@ -135,7 +135,8 @@ async function sign() {
   }
 
   // A change grants no further action, and a key with payees cannot buy.
-  const allowed = /** @type {const} */ (payees.length > 0 ? ["pay"] : ["buy", "pay"]);
+  /** @type {("buy" | "pay")[]} */
+  const allowed = payees.length > 0 ? ["pay"] : ["buy", "pay"];
   const actions = allowed.filter((action) => changing?.actions.includes(action) ?? true);
   if (actions.length === 0) throw new FieldError(field(form, "payees"), "This key can only buy, so it cannot have payees.");
 

@@ -1,5 +1,5 @@
 // The lists of the account's subscriptions and other sessions, and the form that ends the sessions of a key.
-import { connected } from "./account.js";
+import { connected, onState } from "./account.js";
 import { button, formAt, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { readAddress } from "./input.js";
@@ -8,7 +8,7 @@ import { attempt, onSubmit } from "./notice.js";
 import { changeSession } from "./sessionform.js";
 import { describeTogether, onSessions, refreshSessions, revoke, sessions, tokensOf } from "./sessionstate.js";
 import { endSubscription, nameOf } from "./subscribed.js";
-import { asSubscription, describeLimit, describeNext, describePayees, mostOf, now } from "./terms.js";
+import { asSubscription, describeLimit, describeNext, describePayees, describeShortfall, mostOf, now } from "./terms.js";
 import { dateOf } from "./time.js";
 
 /** @import { PendingSession, Session } from "./paradox.js" */
@@ -46,7 +46,7 @@ function drawKey(session, lines, buttons) {
 function drawLive(session) {
   const { mint, used, maxVolume, expires, standing } = session;
   const { period, renews = expires, nonce } = standing ?? {};
-  const spent = `has spent ${money(used, mint)} of ${money(maxVolume, mint)}${period ? ` this ${period}` : ""}`;
+  const spent = `has spent ${money(used, mint)} of ${money(maxVolume, mint)}${period ? ` for this ${period}` : ""}`;
   const lines = [spent + (session.revoke && "; is being revoked"), renews < expires ? `renews on ${dateOf(renews)}` : ""];
   if (standing === undefined || session.revoke || expires <= now()) return drawKey(session, lines, []);
 
@@ -71,7 +71,7 @@ function drawSubscription(session) {
   const name = nameOf(key, to);
   const title = make("b", "", `${money(amount, mint)} each ${per} to ${short(to)}`);
   const most = `It can take at most ${describeLimit(session)} with fees, and ${money(mostOf(session, { start, used }), mint)} until it ends on ${dateOf(ends)}.`;
-  const lines = session.revoke ? ["You have ended it. The network is about to confirm that."] : [describeNext(subscription), most, describeTogether(key)];
+  const lines = session.revoke ? ["You have ended it. The network is about to confirm that."] : [describeNext(subscription), describeShortfall(subscription, mint), most, describeTogether(key)];
 
   const end = button("End it", (pressed) => attempt(pressed, () => endSubscription(key, to)));
   const row = drawRow(key, title, lines, [end]);
@@ -94,6 +94,7 @@ function draw() {
 export function startSessions() {
   at("tab-sessions").addEventListener("click", refreshSessions);
   onSessions(draw);
+  onState(draw);
 
   const form = formAt("revoke");
   onSubmit(form, () => revoke(readAddress(form, "key", connected().address)));

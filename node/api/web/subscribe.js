@@ -12,7 +12,7 @@ import { parseSubscriptionLink, subscriptionBudget, subscriptionTerm } from "./p
 import { quote } from "./quote.js";
 import { describeTogether, liveOf, onSessions, readSessions, revoke, sessions, setBudget } from "./sessionstate.js";
 import { endSubscription, keepName } from "./subscribed.js";
-import { asSubscription, describeNext, describeTerms, now } from "./terms.js";
+import { asSubscription, describeNext, describeShortfall, describeTerms, now } from "./terms.js";
 import { dateOf } from "./time.js";
 import { depositAndPay, explainTopUp, topUpOf } from "./topup.js";
 import { onVault } from "./vault.js";
@@ -94,7 +94,7 @@ function describeStage(link, { name, session }) {
     own: "This is your own link. Send it to the customer.",
     checking: "Checking whether you have subscribed…",
     pending: "You have signed. Waiting for the network…",
-    active: subscription ? describeNext(subscription) : "",
+    active: subscription ? `${describeNext(subscription)} ${describeShortfall(subscription, link.mint)}`.trim() : "",
     change: isOther
       ? "Careful: this link replaces a permission that you gave for something else, which then stops working."
       : "You have this subscription on other terms. They stay until you approve the new ones.",
@@ -117,7 +117,7 @@ function drawTerms(link, stage) {
   /** @type {[string, string, string?][]} */
   const facts = message === undefined ? [] : [["For", message]];
   if (session && (name === "change" || name === "conflict")) {
-    facts.push(["You have now", describeSession(session)], ["You would have", `${money(amount, mint)} each ${per} to ${short(to)}`]);
+    facts.push(["You now have", describeSession(session)], ["You would have", `${money(amount, mint)} each ${per} to ${short(to)}`]);
   }
   facts.push(["To", to, "mono"], ["Network fee", `${money(fee, mint)} per charge`]);
   facts.push(["At most", `${money(maxVolume, mint)} each ${per}, even if the fee rises`]);
@@ -153,7 +153,7 @@ async function approve(link, shown, topUp) {
   const pay = async () => {
     if (link !== current || signer?.address !== address) return;
     await setBudget({ ...subscriptionBudget(link), key, mint }, shown, `Subscribe for ${money(amount, mint)} each ${per} to ${short(to)}`);
-    if (signer?.address === address) keepName({ key, to, label });
+    if (label && signer?.address === address) keepName({ key, to, label });
   };
   const stage = async () => {
     const { name } = stageOf(link, await readSessions());
@@ -177,14 +177,14 @@ function drawButton(id, label, task) {
 }
 
 /**
- * Shows what the next charge lacks, and returns the deposit that the button makes.
+ * Shows what the first charge lacks, and returns the deposit that the button makes.
  * @param {Link} link
  * @param {Stage} stage
  */
 function drawFunds(link, { name }) {
   const { amount, mint } = link;
   const topUp = name === "new" ? topUpOf(orderOf(link)) : 0n;
-  const { warning } = name === "new" || name === "active" ? quote(amount, mint) : { warning: "" };
+  const { warning } = name === "new" ? quote(amount, mint) : { warning: "" };
   const remedy = describeReceiveOnly(mint) ? "" : canPayIn(mint) ? " Add money below, or the charge will fail." : " Add money below first.";
 
   at("subscribe-funds").className = topUp > 0n ? "remedy" : "warning";

@@ -2,6 +2,7 @@
 import { short } from "./controls.js";
 import { client, money } from "./network.js";
 import { periodAt, subscriptionOf } from "./paradox.js";
+import { quote } from "./quote.js";
 import { dateOf } from "./time.js";
 
 /** @import { Period, Session } from "./paradox.js" */
@@ -28,10 +29,10 @@ export const describeLimit = ({ mint, maxVolume, standing }) =>
 export const describePayees = ({ standing }) => (standing?.payees.length ? `only ${standing.payees.map(short).join(", ")}` : "anyone");
 
 /**
- * Returns all terms as a clause.
+ * Returns all terms as a clause that follows "can pay".
  * @param {Terms} terms
  */
-export const describeTerms = (terms) => `up to ${describeLimit(terms)}, to ${describePayees(terms)}, until ${dateOf(terms.expires)}`;
+export const describeTerms = (terms) => `${describePayees(terms)}, up to ${describeLimit(terms)}, until ${dateOf(terms.expires)}`;
 
 /**
  * Returns the most that a key can still spend until its session ends, in base units. Each period that begins before the
@@ -61,4 +62,14 @@ export const asSubscription = (session) => (session.expires > now() ? subscripti
 export function describeNext({ next, ends }) {
   if (next === undefined) return "The next charge can come at any time.";
   return next < ends ? `The next charge can come on ${dateOf(next)}.` : "It has had its last charge.";
+}
+
+/**
+ * Returns the sentence that the balance does not cover a subscription's next charge, or "".
+ * @param {{ amount: bigint, next?: number, ends: number }} subscription
+ * @param {string} mint
+ */
+export function describeShortfall({ amount, next = 0, ends }, mint) {
+  const { total, warning } = quote(amount, mint);
+  return warning && next < ends ? `It needs ${money(total, mint)}, which your balance does not cover yet.` : "";
 }
