@@ -287,8 +287,8 @@ describe('a payment', () => {
     await press(page, 'Pay');
 
     const href = await page.getByRole('link', { name: 'See what was netted' }).getAttribute('href');
-    const { accepted } = await client.status((await page.getAttribute('#checkout-receipt', 'href')).split('/').at(-1));
-    assert.equal(href, `${net.nodes[0]}/round/${accepted.height}`);
+    const { id, accepted } = await client.status((await page.getAttribute('#checkout-receipt', 'href')).split('/').at(-1));
+    assert.equal(href, `${net.nodes[0]}/round/${accepted.height}?intent=${id}`);
   });
 });
 
