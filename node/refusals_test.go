@@ -52,6 +52,7 @@ func TestEveryRefusalLeavesTheNodeInUse(t *testing.T) {
 	}
 	c.seen()
 
+	p.provokeByARaisedFee()
 	p.provokeByItems()
 	p.provokeBySessions()
 	p.provokeByPayments()
@@ -156,6 +157,20 @@ func (p *provocation) settle(list ...*intent.Signed) {
 	p.seen()
 }
 
+// provokeByARaisedFee leaves the test and its client with the founders' rate, which lasts for the notice.
+func (p *provocation) provokeByARaisedFee() {
+	notice := p.file.LeastNotice()
+	p.adopt(network.Amendment{FeeBps: new(uint64(network.MaxAmendedFeeBps)), Notice: notice})
+	p.net = p.file.Intents()
+
+	late := p.pay(p.ann, p.ben, 1000).Intent
+	late.Created += notice
+	late.Expires += notice
+	p.ann.Nonce--
+
+	p.expect(intent.FeeRaised, p.signAs(p.ann.Key, late))
+}
+
 func (p *provocation) provokeByItems() {
 	prefix := p.ann.Public.String() + "/"
 	issue := func(name string) *intent.Signed {
@@ -214,7 +229,12 @@ func (p *provocation) provokeBySessions() {
 		sessions = append(sessions, open(n, "pay"))
 	}
 
-	p.settle(sessions...)
+	budget := intent.Intent{
+		Kind: intent.Session, To: &key(2).Public, Mint: &p.mint, MaxVolume: 100, Actions: []intent.Action{"pay"},
+		Ends: time.Now().Unix() + 86_400, Period: "day",
+	}
+
+	p.settle(append(sessions, p.sign(p.ann, budget))...)
 
 	end := time.Now().Unix() + 2
 	p.vault.Delegate(p.mint, 1, ledger.Delegation{Key: key(0).Public, Actions: 7, Volume: 5000, End: uint64(end)})
@@ -225,6 +245,7 @@ func (p *provocation) provokeBySessions() {
 	p.expect(intent.TooManySessions, open(ledger.MaxSessions, "pay"))
 	p.expect(intent.ActionNotAllowed, payBy(0, p.ben))
 	p.expect(intent.SessionVolume, payBy(1, p.ben))
+	p.expect(intent.OverBudget, payBy(2, p.ann))
 	p.expect(intent.SessionExpired, payBy(0, p.ann))
 	p.expect(intent.UnknownSession, payBy(1, p.ann))
 }

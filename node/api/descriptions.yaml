@@ -230,21 +230,25 @@ schemas:
     name: The member's name.
     since: When it missed the first call, in unix seconds.
   Adoption:
+    fee_bps: &new_fee_bps The new fee, in hundredths of a percent.
     height: The height that adopted the amendment. The new rules hold from the next one on.
     max_batch_bytes: &new_max_batch_bytes The new limit on the size of a batch, in bytes.
     max_intents: &new_max_intents The new limit on the intents of a batch.
     max_items: &new_max_items The new limit on the items of one issuer.
     max_wallets: &new_max_wallets The new limit on the balances that a height changes.
     mint: &new_mint The mint that is added.
+    notice: &new_notice How long lower rates stay valid after this raise of the fee, in seconds.
     settler_bps: &new_settler_bps The settlers' new share of the fees, in hundredths of a percent.
     time: The time of that height's header, in unix seconds.
     version: &new_version The new version of the rules.
   Amendment:
+    fee_bps: *new_fee_bps
     max_batch_bytes: *new_max_batch_bytes
     max_intents: *new_max_intents
     max_items: *new_max_items
     max_wallets: *new_max_wallets
     mint: *new_mint
+    notice: *new_notice
     settler_bps: *new_settler_bps
     version: *new_version
   Approved:

@@ -4,7 +4,7 @@ approveChange:
         POST /api/members/approvals
         Content-Type: application/cbor
 
-        (191 bytes, here in hex) a6637369675840289653ff0cdb12a9cc08f0194d80aace5071b3e63ce2f8fe7e624e7ed76052bc34553e90a3c31662d48d963ad105f955d1e75bd902aef910362e75e3df9b08046466726f6d58205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c9646d6164651a6b4151c76565706f636800666368616e6765582aa16672656d6f76655820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b2145567657870697265731a6b415fd7
+        (191 bytes, here in hex) a6637369675840e5918b3308a50f7af5fa994eccf65b44ef2411bb12d636ee6da04218bf1c8d8a601d69bb570a6ecd9a09f64a60f9f370cd3f4d46cd4ed09103284b4cb73b980d6466726f6d58205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c9646d6164651a6b4152a16565706f636800666368616e6765582aa16672656d6f76655820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b2145567657870697265731a6b4160b1
     answer: |
         202 Accepted
         Content-Type: application/json
@@ -27,7 +27,7 @@ approveChange:
               "weight": 1,
               "threshold": 2,
               "own": true,
-              "expires": 1799446487
+              "expires": 1799446705
             }
           ]
         }
@@ -51,8 +51,8 @@ askFaucet:
             "USDC": "100"
           },
           "transactions": [
-            "JjLh87UpsDj6iKeDKbsQouNwae1rJtVhmSWNjNtwj296oW45XRcCS5DGq8nmPk2uw9WFMc6MW6BmaScXwWGM1LJ",
-            "4JhYVrB9HAb9NBa4axzoem56JMtzMPAcJW4YyKSD7QmLshDzQRKWXwNE4S3j7AV43kpSZWU3kGxKvyAMDnD7jr2v"
+            "YFaZkrt5EWsMQc5QWWuyuf911JUwB8Z9En9ZAd32tYGcYLhjrKVZJNRHDNMWcYWbd17gHdsgPuywc5W5vg4wua1",
+            "5kZVqK178mFxfTZkX84ydtELeZR2o2n54KzMcJAYjhuD8g3d6h25ah7ErKxmAiZVER15h9o5HUkf6kv6amVcYSeS"
           ],
           "again": false
         }
@@ -75,7 +75,7 @@ createSessionKey:
 
         {
           "v": 1,
-          "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+          "network": "cluster-test DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
           "kind": "session",
           "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "to": "4Q3ga6gpqUGNvtzAFmN1kTHBfzDET1HjyY5BaM9SnjWL",
@@ -85,9 +85,9 @@ createSessionKey:
             "pay"
           ],
           "nonce": "2",
-          "created": 1799442887,
-          "expires": 1799443487,
-          "sig": "5gvzEENbkeH4h8xLL8K3P8em47JWkBxZ7Ev552NirudUcgZKyCDiL7A8s2FyhYcfmUugUJjpf2c1wxCc41JZxEeR"
+          "created": 1799443105,
+          "expires": 1799443705,
+          "sig": "4PEHoWXmL5CrGs4B3ckMLTBKMtyYrFvBtjgSkqGTSsHHC1r8iwDXa4LLnwMFqQdcAiruztWZ8F9X9tG47cv5iwNb"
         }
     answer: |
         202 Accepted
@@ -96,7 +96,7 @@ createSessionKey:
         {
           "results": [
             {
-              "id": "bafkreiane5kvk3x6ugkh6q3k5avnuuyaoomhi4yvuwnplmczf24wtczmam",
+              "id": "bafkreiego2nezdkpypqzglq5yu3b3blkxswj5zuucbg73p6njgi2ginel4",
               "state": "pending"
             }
           ]
@@ -108,7 +108,7 @@ dial:
         Content-Type: application/json
 
         {
-          "address": "/ip4/127.0.0.1/tcp/34181/p2p/12D3KooWH64Y22LAE4xnCLFDqBKwm3CX1GLF7ToSTDQibCPRGE87"
+          "address": "/ip4/127.0.0.1/tcp/38333/p2p/12D3KooWH64Y22LAE4xnCLFDqBKwm3CX1GLF7ToSTDQibCPRGE87"
         }
     answer: |
         200 OK
@@ -134,20 +134,20 @@ draftVaultTransaction:
 
         {
           "move": "deposit",
-          "transaction": "AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQcf8E1riSA6QB+g2jLrwofGuvp3X5ZiTGnH+EAikn+yWF6gTtE0ei7vWn2NE8FszrX1rcj1HAxU33oFef1WeuxDndQQFZ+n8urE+6fiZnvFwOBYslAOB+X29Pwxf8Qsx3rsBBKsqFU36seThfGbDSzFkK7+XpDJEROmREBc0iLsPgMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqcJNdAeB7RuXc89Wwk/QWIXGwG2sM6Prk1rQmhO8RnBB8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G8yUYnJBpyJ999W5uBKWnXqhECJymw93sz6eQ0MZgbqogIFAAUCwCcJAAYIAAQIAQMCCQcNAwEAAABAS0wAAAAAAA==",
+          "transaction": "AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQcJH69b2w6ZzRj/qPAWOgBg9LWinNUR6XkPKSvmMbejomdSNxTPtlmi1hNFAJNSV1LZhxr44/aTPdbexbCtOLk2c2k1Y2BMPzl/Zuv4A1ne+9JK7nuCwK4GrA2EZ/Rj3fid1BAVn6fy6sT7p+Jme8XA4FiyUA4H5fb0/DF/xCzHegMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqW/YldEfcwPq9sVAnwkyJH6fVpkzFc4qkootKkaJH5b/8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G+8nb9xi6rLk2gBPS1D3dSG8WL50jcZtWIWeAHElHBAsQIFAAUCwCcJAAYIAAEIAwQCCQcNAwEAAABAS0wAAAAAAA==",
           "entry": 1,
           "cost": "10000",
-          "last_valid_height": 361
+          "last_valid_height": 312
         }
 followIntent:
     request: |
-        GET /api/intents/bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de/events
+        GET /api/intents/bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq/events
     answer: |
         200 OK
         Content-Type: text/event-stream
 
         event: status
-        data: {"id":"bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de","state":"settled","intent":{"v":1,"network":"cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni","kind":"pay","from":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr","to":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","amount":"250000","fee":"250","nonce":"1","created":1799442887,"expires":1799443487,"memo":"order 1042","sig":"2zhBvAEKDkV5UXwPLDkUotKECxPBALkEwXADKyMbYYfA9G3yAxQuJTWs2sQcKWWLMoGqH3VdQZW4cCocsAC98Pmz"},"received":1799442887,"accepted":{"height":1,"view":0,"time":1799442887,"batch":"bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq","proof":{"id":"bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de","height":1,"leaf":"01b7f33e46366e1cd1d064ad9a407d855a4d4263b8acc436dedd162e5f37c8dd19","index":0,"size":4,"path":["af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8","8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"],"outcome_root":"cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910","header":{"network":"9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni","epoch":0,"height":1,"generation":0,"time":1799442887,"view":0,"leader":"BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND","vrf_output":"2be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc52","vrf_proof":"03880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c119746812","previous":"7ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df","batch":"bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq","count":1,"bytes":437,"outcome_root":"cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910","state_digest":"1c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c","cut_number":"7","cut_hash":"f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f","settlement_head":"5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","digest":"4ac0f8029047292db7dff0d902e2b82b79e977d1ba97b98c68fd7567f99d8006"},"header_body":"b36176016474696d651a6b4151c7647669657700656261746368d82a58250001711220ab4cdbfd8145d480552842c62607bf07cc7234c0ded8f38f645559d7015ead146562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df686375745f686173685820f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f6870726576696f757358207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df697672665f70726f6f66585103880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c1197468126a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc526c6f7574636f6d655f726f6f745820cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f9106c73746174655f64696765737458201c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c6f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","certificate":{"view":0,"signatures":[{"member":"BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND","sig":"awTQavBk8tjNEpxqDeWgKwiNEacMTEHErANVxrNJ22ME6necB67krB7DD5gW6HyD98dh1XeJBXH23TfbM9qYwMN"}]}}},"settled":{"transactions":["uuoU1FXGCV3PbzvNeGzovxGG5j7sMsLgaFo8pdXrS8y8KwcpAqP4B4KgHhh6nGm4C5sPefapyYcveJq5ENNmKc1"],"slot":155,"time":1799442887},"progress":{"step":"final","height":1,"chunks":2,"applied":2}}
+        data: {"id":"bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq","state":"settled","intent":{"v":1,"network":"cluster-test DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu","kind":"pay","from":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr","to":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","amount":"250000","fee":"250","nonce":"1","created":1799443105,"expires":1799443705,"memo":"order 1042","sig":"5rXLjqsp6iveVuJd2wUBa4cVcrdWRHzZp1wuAZzvzkZSGkhgEFmdXAxG8uJfmmagcpnnUgUgYp5h2b6KX1dJQt4A"},"received":1799443105,"accepted":{"height":1,"view":0,"time":1799443105,"batch":"bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki","proof":{"id":"bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq","height":1,"leaf":"016d7bffda3b7144c9c8ff76013e659f6e12041fd9dd71dfc3e163ec4296f021c4","index":0,"size":4,"path":["af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8","8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"],"outcome_root":"b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be3","header":{"network":"DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu","epoch":0,"height":1,"generation":0,"time":1799443105,"view":0,"leader":"BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND","vrf_output":"55ccbe4397f360e22235e7ea38977c65ee619115253aad1b5ae3dd782283d790","vrf_proof":"0282be6659995331a7775efacd323351bead1f9c5de1a1ddedc0e266b2f391e04e06d8cb98560fb0164e4551745e22364ec8efd9ec2f175ebcc457267fc2ade79cd6dd2a3619217b99a3d4cee1868db40d","previous":"bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0","batch":"bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki","count":1,"bytes":437,"outcome_root":"b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be3","state_digest":"0ddabf9c28f021a404c45f18f476fd413e44a35a516056275588c97a45cea693","cut_number":"7","cut_hash":"6cb17dd7f8443eee167387f3d774d0671d706ccb61a97028cf5f52ba8d200a4a","settlement_head":"5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","digest":"83449550457bc87ea8a920c30d9d05d6dda2a629e39ba69b6a2dcdd468b3ad69"},"header_body":"b36176016474696d651a6b4152a1647669657700656261746368d82a58250001711220b178b0cccadc89c3f5a6cb2e9d52db3736760212c604dfcad7eab8b1ed1d36526562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b5820bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0686375745f6861736858206cb17dd7f8443eee167387f3d774d0671d706ccb61a97028cf5f52ba8d200a4a6870726576696f75735820bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0697672665f70726f6f6658510282be6659995331a7775efacd323351bead1f9c5de1a1ddedc0e266b2f391e04e06d8cb98560fb0164e4551745e22364ec8efd9ec2f175ebcc457267fc2ade79cd6dd2a3619217b99a3d4cee1868db40d6a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f7574707574582055ccbe4397f360e22235e7ea38977c65ee619115253aad1b5ae3dd782283d7906c6f7574636f6d655f726f6f745820b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be36c73746174655f64696765737458200ddabf9c28f021a404c45f18f476fd413e44a35a516056275588c97a45cea6936f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","certificate":{"view":0,"signatures":[{"member":"BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND","sig":"3cBZMAB5SzeeJREiUmVLaptktMKUCghCnMboZeAx9vQ4a2NQY95jcqvQWKfKRdW3NEhNa6khcQiHDb1afhxiCiMM"}]}}},"settled":{"transactions":["5Ah9DmrfKS49b8g9ckrtYoQL1rPmNUgGhxDPXn2ux326Z3UJHiREheqKEbG1NhPJT2cik9y5Tq916HRTtZbAqGYK"],"slot":106,"time":1799443105},"progress":{"step":"final","height":1,"chunks":2,"applied":2}}
 getActivity:
     request: |
         GET /api/activity
@@ -172,7 +172,7 @@ getActivity:
           "heights": [
             {
               "height": 1,
-              "time": 1799442887,
+              "time": 1799443105,
               "intents": 1,
               "gross": {
                 "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz": "250000"
@@ -180,8 +180,8 @@ getActivity:
               "net": {
                 "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz": "250250"
               },
-              "decided_ms": 108,
-              "final_ms": 56,
+              "decided_ms": 103,
+              "final_ms": 18,
               "netted": [
                 {
                   "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -209,20 +209,20 @@ getActivity:
         }
 getBatch:
     request: |
-        GET /api/batches/bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq
+        GET /api/batches/bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "cid": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
-          "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+          "cid": "bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki",
+          "network": "DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
           "height": 1,
           "previous": null,
           "count": 1,
           "bundles": [
             {
-              "cid": "bafyreie6vzq573yj3vwb7oadyqs2delgwiq24zz3ttomu6q6qkhapbqwuu",
+              "cid": "bafyreifrcshieh5uam4v45gruwmvg4elhjkg2wku4mue3imphxvdysl5gi",
               "taken": [
                 0
               ]
@@ -230,10 +230,10 @@ getBatch:
           ],
           "intents": [
             {
-              "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
+              "id": "bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq",
               "intent": {
                 "v": 1,
-                "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+                "network": "cluster-test DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
                 "kind": "pay",
                 "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -241,22 +241,22 @@ getBatch:
                 "amount": "250000",
                 "fee": "250",
                 "nonce": "1",
-                "created": 1799442887,
-                "expires": 1799443487,
+                "created": 1799443105,
+                "expires": 1799443705,
                 "memo": "order 1042",
-                "sig": "2zhBvAEKDkV5UXwPLDkUotKECxPBALkEwXADKyMbYYfA9G3yAxQuJTWs2sQcKWWLMoGqH3VdQZW4cCocsAC98Pmz"
+                "sig": "5rXLjqsp6iveVuJd2wUBa4cVcrdWRHzZp1wuAZzvzkZSGkhgEFmdXAxG8uJfmmagcpnnUgUgYp5h2b6KX1dJQt4A"
               }
             }
           ]
         }
 getBlock:
     request: |
-        GET /ipfs/bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq?format=raw
+        GET /ipfs/bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki?format=raw
     answer: |
         200 OK
         Content-Type: application/vnd.ipld.raw
 
-        (130 bytes, here in hex) a561760166686569676874016762756e646c657381a26574616b656e41016662756e646c65d82a582500017112209eae61dfef09dd6c1fb803c425a19166b221ae673b9cdcca7a1e828e078616a5676e6574776f726b58207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df6870726576696f7573f6
+        (130 bytes, here in hex) a561760166686569676874016762756e646c657381a26574616b656e41016662756e646c65d82a58250001711220b1148e821fb403395e74d1a59953708b3a546d5954e3284da18f3dea3c497d32676e6574776f726b5820bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b06870726576696f7573f6
 getCards:
     request: |
         GET /api/cards?item=57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr/ticket-7
@@ -300,7 +300,7 @@ getChunks:
         Content-Type: application/json
 
         {
-          "certificate": "a461760164626f647959023db36176016474696d651a6b4151c7647669657700656261746368d82a58250001711220ab4cdbfd8145d480552842c62607bf07cc7234c0ded8f38f645559d7015ead146562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df686375745f686173685820f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f6870726576696f757358207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df697672665f70726f6f66585103880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c1197468126a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc526c6f7574636f6d655f726f6f745820cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f9106c73746174655f64696765737458201c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c6f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af506476696577006a7369676e61747572657381a26373696758401d4481cb418fd3a7833a42e90f77fa9988a4cfd029009594eec6cd95b67bd51901cf9a64bd39e098b68b0708756ee31155188dd965e5e12212c57ed18fd9510d666d656d626572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2",
+          "certificate": "a461760164626f647959023db36176016474696d651a6b4152a1647669657700656261746368d82a58250001711220b178b0cccadc89c3f5a6cb2e9d52db3736760212c604dfcad7eab8b1ed1d36526562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b5820bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0686375745f6861736858206cb17dd7f8443eee167387f3d774d0671d706ccb61a97028cf5f52ba8d200a4a6870726576696f75735820bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0697672665f70726f6f6658510282be6659995331a7775efacd323351bead1f9c5de1a1ddedc0e266b2f391e04e06d8cb98560fb0164e4551745e22364ec8efd9ec2f175ebcc457267fc2ade79cd6dd2a3619217b99a3d4cee1868db40d6a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f7574707574582055ccbe4397f360e22235e7ea38977c65ee619115253aad1b5ae3dd782283d7906c6f7574636f6d655f726f6f745820b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be36c73746174655f64696765737458200ddabf9c28f021a404c45f18f476fd413e44a35a516056275588c97a45cea6936f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af506476696577006a7369676e61747572657381a2637369675840825fa71bb04636370963220d47fb0001e845fe8a054a06c947fd0ddcef7e50bea2f3265d4ff0fced34429796409a4ef1597549b2ef1e1dcded883e33f47fae08666d656d626572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2",
           "chunks": [
             "00f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f018aa30f",
             "01f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f00fa010290a10f"
@@ -325,17 +325,17 @@ getEvidence:
                 {
                   "kind": "prepare",
                   "view": 9,
-                  "digest": "0200000000000000000000000000000000000000000000000000000000000000",
-                  "sig": "4NDHtpXo7cJhN6djgCDZeeQaX3cKS6kaFMo8aUGrPq9zQH1hbqRKbZNGUjEdmSn32FC7XsQ8rRf3YUMJZQ7s5hEy"
+                  "digest": "0100000000000000000000000000000000000000000000000000000000000000",
+                  "sig": "5ouxhWcpefVP9iNT1gujRzpdVigwkZthyWsut5rZmmigtFB1BQEH8rxC2effZTr1r2bNEeLSoXjtuGDy2R3euKFY"
                 },
                 {
                   "kind": "prepare",
                   "view": 9,
-                  "digest": "0100000000000000000000000000000000000000000000000000000000000000",
-                  "sig": "4hnuQjk1YN31tMvYbYUdCfMZMp9GEdwxD6x8VhFyL2sMJSnXswRn1DG59V6gCo7Cor2oFg1SU5vS1AUkrC1zgV68"
+                  "digest": "0200000000000000000000000000000000000000000000000000000000000000",
+                  "sig": "5ro8VoAT4PxCb18kWJQP8sKzn7NwycuF5NWAsvBqgBTGq8nJwx6RLNEznzT2tH2z2WM49v4C7zuCFrXcRBJgcy61"
                 }
               ],
-              "proof": "a2616158bea8637369675840a857e5adfd2bfff194cefb4104d535920c23727357e42b823e9c6a58328ece0df6cdf8d1487e7e2a44e66d4c9a4a810c80be1799d0904efd8fc01491ed51850a6466726f6d5820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b21455646b696e64026476696577096565706f636800666469676573745820020000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00616258bea8637369675840b93a5d48f30144d65deaaf175ec7eb3baee762b544950fedd0dbb6176361ff9a0d73bc951dd349f081458bdc486acc2b4c0c902eb32a3f287aaef058c41f3a016466726f6d5820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b21455646b696e64026476696577096565706f636800666469676573745820010000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00"
+              "proof": "a2616158bea8637369675840f08629f84f3aee2b807956ab8c72f121e6597aa7025175e95b2a6af7a12f1a58a655bd1ce90c5fcc2868747159e8952e9eb81409f5bdb2fa255a489754490b036466726f6d5820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b21455646b696e64026476696577096565706f636800666469676573745820010000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00616258bea8637369675840f30274fcb256de2c9e78d2bb8f03f501c855a292d1fe64fbd30d2d7f75da0392dd07e2550319e9156dc77d67fbaecaf2e1977f0a5e26d13560e28a000840cf0a6466726f6d5820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b21455646b696e64026476696577096565706f636800666469676573745820020000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00"
             }
           ]
         }
@@ -348,7 +348,7 @@ getFaucet:
 
         {
           "network": "cluster-test",
-          "network_hash": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+          "network_hash": "DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
           "lamports": "1000000000",
           "tokens": {
             "USDC": "100"
@@ -367,8 +367,8 @@ getHistory:
             {
               "type": "intent",
               "state": "settled",
-              "time": 1799442887,
-              "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
+              "time": 1799443105,
+              "id": "bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq",
               "kind": "pay",
               "height": 1,
               "direction": "out",
@@ -378,14 +378,14 @@ getHistory:
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
               "amount": "250000",
               "balance": "749750",
-              "slot": 155,
-              "transaction": "uuoU1FXGCV3PbzvNeGzovxGG5j7sMsLgaFo8pdXrS8y8KwcpAqP4B4KgHhh6nGm4C5sPefapyYcveJq5ENNmKc1",
+              "slot": 106,
+              "transaction": "5Ah9DmrfKS49b8g9ckrtYoQL1rPmNUgGhxDPXn2ux326Z3UJHiREheqKEbG1NhPJT2cik9y5Tq916HRTtZbAqGYK",
               "nonce": "1"
             },
             {
               "type": "event",
               "state": "settled",
-              "time": 1799442886,
+              "time": 1799443104,
               "height": 1,
               "direction": "in",
               "event": "deposit",
@@ -394,25 +394,25 @@ getHistory:
               "entry": 1,
               "amount": "1000000",
               "balance": "1000000",
-              "slot": 98,
-              "transaction": "539QYo3mwWVVySTHbVuTT3ajkDkxwjrEDEJ9G1NhxKoL9Qp1vtrgmx6x6UajSLqxu3ZkS6Sad1tGv6kGUZWFR8kJ"
+              "slot": 84,
+              "transaction": "3kFcEpvoze72SPNcWHRBimtdVp1dqXQmuVxM2S2gcwCsCtAh3v33tpGLVJ6MT14Wo5R5m1w6U4csabiuSWF1VG17"
             }
           ],
           "next": "3"
         }
 getIntent:
     request: |
-        GET /api/intents/bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de
+        GET /api/intents/bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
+          "id": "bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq",
           "state": "settled",
           "intent": {
             "v": 1,
-            "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+            "network": "cluster-test DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
             "kind": "pay",
             "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
             "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -420,56 +420,56 @@ getIntent:
             "amount": "250000",
             "fee": "250",
             "nonce": "1",
-            "created": 1799442887,
-            "expires": 1799443487,
+            "created": 1799443105,
+            "expires": 1799443705,
             "memo": "order 1042",
-            "sig": "2zhBvAEKDkV5UXwPLDkUotKECxPBALkEwXADKyMbYYfA9G3yAxQuJTWs2sQcKWWLMoGqH3VdQZW4cCocsAC98Pmz"
+            "sig": "5rXLjqsp6iveVuJd2wUBa4cVcrdWRHzZp1wuAZzvzkZSGkhgEFmdXAxG8uJfmmagcpnnUgUgYp5h2b6KX1dJQt4A"
           },
-          "received": 1799442887,
+          "received": 1799443105,
           "accepted": {
             "height": 1,
             "view": 0,
-            "time": 1799442887,
-            "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
+            "time": 1799443105,
+            "batch": "bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki",
             "proof": {
-              "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
+              "id": "bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq",
               "height": 1,
-              "leaf": "01b7f33e46366e1cd1d064ad9a407d855a4d4263b8acc436dedd162e5f37c8dd19",
+              "leaf": "016d7bffda3b7144c9c8ff76013e659f6e12041fd9dd71dfc3e163ec4296f021c4",
               "index": 0,
               "size": 4,
               "path": [
                 "af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8",
                 "8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"
               ],
-              "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
+              "outcome_root": "b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be3",
               "header": {
-                "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+                "network": "DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
                 "epoch": 0,
                 "height": 1,
                 "generation": 0,
-                "time": 1799442887,
+                "time": 1799443105,
                 "view": 0,
                 "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                "vrf_output": "2be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc52",
-                "vrf_proof": "03880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c119746812",
-                "previous": "7ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df",
-                "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
+                "vrf_output": "55ccbe4397f360e22235e7ea38977c65ee619115253aad1b5ae3dd782283d790",
+                "vrf_proof": "0282be6659995331a7775efacd323351bead1f9c5de1a1ddedc0e266b2f391e04e06d8cb98560fb0164e4551745e22364ec8efd9ec2f175ebcc457267fc2ade79cd6dd2a3619217b99a3d4cee1868db40d",
+                "previous": "bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0",
+                "batch": "bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki",
                 "count": 1,
                 "bytes": 437,
-                "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
-                "state_digest": "1c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c",
+                "outcome_root": "b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be3",
+                "state_digest": "0ddabf9c28f021a404c45f18f476fd413e44a35a516056275588c97a45cea693",
                 "cut_number": "7",
-                "cut_hash": "f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f",
+                "cut_hash": "6cb17dd7f8443eee167387f3d774d0671d706ccb61a97028cf5f52ba8d200a4a",
                 "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-                "digest": "4ac0f8029047292db7dff0d902e2b82b79e977d1ba97b98c68fd7567f99d8006"
+                "digest": "83449550457bc87ea8a920c30d9d05d6dda2a629e39ba69b6a2dcdd468b3ad69"
               },
-              "header_body": "b36176016474696d651a6b4151c7647669657700656261746368d82a58250001711220ab4cdbfd8145d480552842c62607bf07cc7234c0ded8f38f645559d7015ead146562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df686375745f686173685820f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f6870726576696f757358207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df697672665f70726f6f66585103880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c1197468126a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc526c6f7574636f6d655f726f6f745820cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f9106c73746174655f64696765737458201c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c6f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
+              "header_body": "b36176016474696d651a6b4152a1647669657700656261746368d82a58250001711220b178b0cccadc89c3f5a6cb2e9d52db3736760212c604dfcad7eab8b1ed1d36526562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b5820bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0686375745f6861736858206cb17dd7f8443eee167387f3d774d0671d706ccb61a97028cf5f52ba8d200a4a6870726576696f75735820bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0697672665f70726f6f6658510282be6659995331a7775efacd323351bead1f9c5de1a1ddedc0e266b2f391e04e06d8cb98560fb0164e4551745e22364ec8efd9ec2f175ebcc457267fc2ade79cd6dd2a3619217b99a3d4cee1868db40d6a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f7574707574582055ccbe4397f360e22235e7ea38977c65ee619115253aad1b5ae3dd782283d7906c6f7574636f6d655f726f6f745820b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be36c73746174655f64696765737458200ddabf9c28f021a404c45f18f476fd413e44a35a516056275588c97a45cea6936f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
                     "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                    "sig": "awTQavBk8tjNEpxqDeWgKwiNEacMTEHErANVxrNJ22ME6necB67krB7DD5gW6HyD98dh1XeJBXH23TfbM9qYwMN"
+                    "sig": "3cBZMAB5SzeeJREiUmVLaptktMKUCghCnMboZeAx9vQ4a2NQY95jcqvQWKfKRdW3NEhNa6khcQiHDb1afhxiCiMM"
                   }
                 ]
               }
@@ -477,10 +477,10 @@ getIntent:
           },
           "settled": {
             "transactions": [
-              "uuoU1FXGCV3PbzvNeGzovxGG5j7sMsLgaFo8pdXrS8y8KwcpAqP4B4KgHhh6nGm4C5sPefapyYcveJq5ENNmKc1"
+              "5Ah9DmrfKS49b8g9ckrtYoQL1rPmNUgGhxDPXn2ux326Z3UJHiREheqKEbG1NhPJT2cik9y5Tq916HRTtZbAqGYK"
             ],
-            "slot": 155,
-            "time": 1799442887
+            "slot": 106,
+            "time": 1799443105
           },
           "progress": {
             "step": "final",
@@ -505,8 +505,8 @@ getItem:
             {
               "height": 2,
               "owner": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
-              "time": 1799442887,
-              "id": "bafkreif4jy62hqbm7j6v5lt766z4uj4e6fnquw3b5eht6az7jnyt5yubcm",
+              "time": 1799443105,
+              "id": "bafkreihilwnadg34hmal4svtabz2qhq3bqd4cjhw4w743fhcskkowvygfe",
               "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"
             }
           ]
@@ -527,8 +527,8 @@ getItemOf:
             {
               "height": 2,
               "owner": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
-              "time": 1799442887,
-              "id": "bafkreif4jy62hqbm7j6v5lt766z4uj4e6fnquw3b5eht6az7jnyt5yubcm",
+              "time": 1799443105,
+              "id": "bafkreihilwnadg34hmal4svtabz2qhq3bqd4cjhw4w743fhcskkowvygfe",
               "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"
             }
           ]
@@ -542,7 +542,7 @@ getNetwork:
 
         {
           "name": "cluster-test",
-          "hash": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+          "hash": "DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
           "mints": [
             {
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -568,7 +568,7 @@ getNetwork:
           "threshold": 0,
           "epoch": 0,
           "epochs": [],
-          "time": 1799442876,
+          "time": 1799443094,
           "parameters": {
             "min_intents": 1,
             "max_intents": 10000,
@@ -584,16 +584,16 @@ getNetwork:
             "max_items": 1024
           },
           "chain": {
-            "cluster": "Go6v5pad9SikP98WBcGemjNn4TuFFLF2Hh4aut51iW2m",
+            "cluster": "ALz2eX3tNxVqTRcXrxGPEjczLmSTgCwt9ktG2unNRpaF",
             "program_id": "ParadoxVau1t1111111111111111111111111111111",
             "code_hash": "6M9YPZR9ij1ApYdGFY1dPhJnkGVSwjPjMsLrzw5Hinnr",
-            "vault": "GtJpVU1Pdic4fSzUZ9D6DQHaYznK5zzHFE9JK5xHcyaD",
+            "vault": "cch7iHd4qALhZLCd7D39C2wHHN7NWwPVggMuFovkM7o",
             "withdraw_delay": 2,
             "drop_time": 2,
             "gap": 2
           },
           "bootstrap": [
-            "/ip4/127.0.0.1/tcp/40093/p2p/12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69"
+            "/ip4/127.0.0.1/tcp/36133/p2p/12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69"
           ],
           "roll": {
             "absent": [],
@@ -613,7 +613,7 @@ getNonce:
           "signer": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "next": "1",
           "floor": "0",
-          "sign_in": "127.0.0.1:46755 wants you to sign in with your Solana account:\n57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:46755\nVersion: 1\nNonce: 5c3dfd62e6035512b77cbf626276faeb262f95443f082cd6\nIssued At: 2027-01-08T21:14:47Z\nExpiration Time: 2027-01-08T21:19:47Z"
+          "sign_in": "127.0.0.1:35017 wants you to sign in with your Solana account:\n57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:35017\nVersion: 1\nNonce: ab5c8b6185878ab22b04d9abc8dba6812ab825f975887810\nIssued At: 2027-01-08T21:18:25Z\nExpiration Time: 2027-01-08T21:23:25Z"
         }
 getPicture:
     request: |
@@ -625,16 +625,16 @@ getPicture:
         <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1200 764" width="1200" height="764" font-family="Inter,'Segoe UI',Helvetica,Arial,'DejaVu Sans',sans-serif" role="img" aria-label="0.25025 USDC owed, 0.25025 USDC moved, 0 USDC saved (0 %)">…</svg>
 getProof:
     request: |
-        GET /api/rounds/1/proof/bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de
+        GET /api/rounds/1/proof/bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
+          "id": "bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq",
           "intent": {
             "v": 1,
-            "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+            "network": "cluster-test DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
             "kind": "pay",
             "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
             "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -642,48 +642,48 @@ getProof:
             "amount": "250000",
             "fee": "250",
             "nonce": "1",
-            "created": 1799442887,
-            "expires": 1799443487,
+            "created": 1799443105,
+            "expires": 1799443705,
             "memo": "order 1042",
-            "sig": "2zhBvAEKDkV5UXwPLDkUotKECxPBALkEwXADKyMbYYfA9G3yAxQuJTWs2sQcKWWLMoGqH3VdQZW4cCocsAC98Pmz"
+            "sig": "5rXLjqsp6iveVuJd2wUBa4cVcrdWRHzZp1wuAZzvzkZSGkhgEFmdXAxG8uJfmmagcpnnUgUgYp5h2b6KX1dJQt4A"
           },
           "height": 1,
-          "leaf": "01b7f33e46366e1cd1d064ad9a407d855a4d4263b8acc436dedd162e5f37c8dd19",
+          "leaf": "016d7bffda3b7144c9c8ff76013e659f6e12041fd9dd71dfc3e163ec4296f021c4",
           "index": 0,
           "size": 4,
           "path": [
             "af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8",
             "8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"
           ],
-          "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
+          "outcome_root": "b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be3",
           "header": {
-            "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+            "network": "DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
             "epoch": 0,
             "height": 1,
             "generation": 0,
-            "time": 1799442887,
+            "time": 1799443105,
             "view": 0,
             "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-            "vrf_output": "2be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc52",
-            "vrf_proof": "03880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c119746812",
-            "previous": "7ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df",
-            "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
+            "vrf_output": "55ccbe4397f360e22235e7ea38977c65ee619115253aad1b5ae3dd782283d790",
+            "vrf_proof": "0282be6659995331a7775efacd323351bead1f9c5de1a1ddedc0e266b2f391e04e06d8cb98560fb0164e4551745e22364ec8efd9ec2f175ebcc457267fc2ade79cd6dd2a3619217b99a3d4cee1868db40d",
+            "previous": "bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0",
+            "batch": "bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki",
             "count": 1,
             "bytes": 437,
-            "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
-            "state_digest": "1c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c",
+            "outcome_root": "b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be3",
+            "state_digest": "0ddabf9c28f021a404c45f18f476fd413e44a35a516056275588c97a45cea693",
             "cut_number": "7",
-            "cut_hash": "f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f",
+            "cut_hash": "6cb17dd7f8443eee167387f3d774d0671d706ccb61a97028cf5f52ba8d200a4a",
             "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-            "digest": "4ac0f8029047292db7dff0d902e2b82b79e977d1ba97b98c68fd7567f99d8006"
+            "digest": "83449550457bc87ea8a920c30d9d05d6dda2a629e39ba69b6a2dcdd468b3ad69"
           },
-          "header_body": "b36176016474696d651a6b4151c7647669657700656261746368d82a58250001711220ab4cdbfd8145d480552842c62607bf07cc7234c0ded8f38f645559d7015ead146562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df686375745f686173685820f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f6870726576696f757358207ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df697672665f70726f6f66585103880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c1197468126a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc526c6f7574636f6d655f726f6f745820cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f9106c73746174655f64696765737458201c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c6f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
+          "header_body": "b36176016474696d651a6b4152a1647669657700656261746368d82a58250001711220b178b0cccadc89c3f5a6cb2e9d52db3736760212c604dfcad7eab8b1ed1d36526562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b5820bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0686375745f6861736858206cb17dd7f8443eee167387f3d774d0671d706ccb61a97028cf5f52ba8d200a4a6870726576696f75735820bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0697672665f70726f6f6658510282be6659995331a7775efacd323351bead1f9c5de1a1ddedc0e266b2f391e04e06d8cb98560fb0164e4551745e22364ec8efd9ec2f175ebcc457267fc2ade79cd6dd2a3619217b99a3d4cee1868db40d6a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f7574707574582055ccbe4397f360e22235e7ea38977c65ee619115253aad1b5ae3dd782283d7906c6f7574636f6d655f726f6f745820b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be36c73746174655f64696765737458200ddabf9c28f021a404c45f18f476fd413e44a35a516056275588c97a45cea6936f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
           "certificate": {
             "view": 0,
             "signatures": [
               {
                 "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                "sig": "awTQavBk8tjNEpxqDeWgKwiNEacMTEHErANVxrNJ22ME6necB67krB7DD5gW6HyD98dh1XeJBXH23TfbM9qYwMN"
+                "sig": "3cBZMAB5SzeeJREiUmVLaptktMKUCghCnMboZeAx9vQ4a2NQY95jcqvQWKfKRdW3NEhNa6khcQiHDb1afhxiCiMM"
               }
             ]
           }
@@ -697,32 +697,32 @@ getRound:
 
         {
           "header": {
-            "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+            "network": "DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
             "epoch": 0,
             "height": 1,
             "generation": 0,
-            "time": 1799442887,
+            "time": 1799443105,
             "view": 0,
             "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-            "vrf_output": "2be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc52",
-            "vrf_proof": "03880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c119746812",
-            "previous": "7ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df",
-            "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
+            "vrf_output": "55ccbe4397f360e22235e7ea38977c65ee619115253aad1b5ae3dd782283d790",
+            "vrf_proof": "0282be6659995331a7775efacd323351bead1f9c5de1a1ddedc0e266b2f391e04e06d8cb98560fb0164e4551745e22364ec8efd9ec2f175ebcc457267fc2ade79cd6dd2a3619217b99a3d4cee1868db40d",
+            "previous": "bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0",
+            "batch": "bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki",
             "count": 1,
             "bytes": 437,
-            "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
-            "state_digest": "1c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c",
+            "outcome_root": "b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be3",
+            "state_digest": "0ddabf9c28f021a404c45f18f476fd413e44a35a516056275588c97a45cea693",
             "cut_number": "7",
-            "cut_hash": "f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f",
+            "cut_hash": "6cb17dd7f8443eee167387f3d774d0671d706ccb61a97028cf5f52ba8d200a4a",
             "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-            "digest": "4ac0f8029047292db7dff0d902e2b82b79e977d1ba97b98c68fd7567f99d8006"
+            "digest": "83449550457bc87ea8a920c30d9d05d6dda2a629e39ba69b6a2dcdd468b3ad69"
           },
           "certificate": {
             "view": 0,
             "signatures": [
               {
                 "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                "sig": "awTQavBk8tjNEpxqDeWgKwiNEacMTEHErANVxrNJ22ME6necB67krB7DD5gW6HyD98dh1XeJBXH23TfbM9qYwMN"
+                "sig": "3cBZMAB5SzeeJREiUmVLaptktMKUCghCnMboZeAx9vQ4a2NQY95jcqvQWKfKRdW3NEhNa6khcQiHDb1afhxiCiMM"
               }
             ]
           },
@@ -751,15 +751,15 @@ getRound:
           "settlement": {
             "state": "settled",
             "transactions": [
-              "uuoU1FXGCV3PbzvNeGzovxGG5j7sMsLgaFo8pdXrS8y8KwcpAqP4B4KgHhh6nGm4C5sPefapyYcveJq5ENNmKc1"
+              "5Ah9DmrfKS49b8g9ckrtYoQL1rPmNUgGhxDPXn2ux326Z3UJHiREheqKEbG1NhPJT2cik9y5Tq916HRTtZbAqGYK"
             ],
-            "slot": 155,
-            "time": 1799442887,
+            "slot": 106,
+            "time": 1799443105,
             "chunks": 2,
             "applied": 2,
-            "milliseconds": 56
+            "milliseconds": 18
           },
-          "decided": 1799442887
+          "decided": 1799443105
         }
 getSignIn:
     request: |
@@ -769,18 +769,18 @@ getSignIn:
         Content-Type: application/json
 
         {
-          "text": "127.0.0.1:46755 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:46755\nVersion: 1\nNonce: 1160c694a43f282a432dcdf21d31857c953f560c6ead8585\nIssued At: 2027-01-08T21:14:48Z\nExpiration Time: 2027-01-08T21:19:48Z",
+          "text": "127.0.0.1:35017 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:35017\nVersion: 1\nNonce: 583f0ef8eea2fcd2ad9996a44fecde66b742a58dd156552e\nIssued At: 2027-01-08T21:18:25Z\nExpiration Time: 2027-01-08T21:23:25Z",
           "input": {
-            "domain": "127.0.0.1:46755",
+            "domain": "127.0.0.1:35017",
             "address": "J9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX",
             "statement": "Operate this node of the Paradox network cluster-test. It moves no funds.",
-            "uri": "http://127.0.0.1:46755",
+            "uri": "http://127.0.0.1:35017",
             "version": "1",
-            "nonce": "1160c694a43f282a432dcdf21d31857c953f560c6ead8585",
-            "issuedAt": "2027-01-08T21:14:48Z",
-            "expirationTime": "2027-01-08T21:19:48Z"
+            "nonce": "583f0ef8eea2fcd2ad9996a44fecde66b742a58dd156552e",
+            "issuedAt": "2027-01-08T21:18:25Z",
+            "expirationTime": "2027-01-08T21:23:25Z"
           },
-          "expires": 1799443188
+          "expires": 1799443405
         }
 getStatement:
     request: |
@@ -792,8 +792,8 @@ getStatement:
         {
           "wallet": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "height": 1,
-          "time": 1799442887,
-          "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
+          "time": 1799443105,
+          "batch": "bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki",
           "balances": [
             {
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -812,7 +812,7 @@ getStatement:
           "given": [],
           "intents": [
             {
-              "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
+              "id": "bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq",
               "kind": "pay",
               "direction": "out",
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -839,15 +839,15 @@ getStats:
             "bytes": 308
           },
           "traffic": {
-            "bytes_in": "2970",
-            "bytes_out": "6003",
+            "bytes_in": "0",
+            "bytes_out": "0",
             "blocks_in": "0",
             "blocks_out": "3",
             "blocks_duplicate": "0"
           },
           "disk": {
             "used": "86016",
-            "free": "24733016064"
+            "free": "24826617856"
           },
           "totals": {
             "paradox_bundles_made_bytes_total": 1510,
@@ -861,7 +861,7 @@ getStats:
             "paradox_heights_undone_total": 0,
             "paradox_heights_unsigned_total": 0,
             "paradox_http_evictions_total": 0,
-            "paradox_http_requests_total": 37,
+            "paradox_http_requests_total": 36,
             "paradox_intents_admitted_total": 5,
             "paradox_intents_dropped_total": 0,
             "paradox_ipfs_gateway_failures_total": 0,
@@ -891,7 +891,7 @@ getStatus:
         {
           "version": "test",
           "network": "cluster-test",
-          "network_hash": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+          "network_hash": "DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
           "member": "m0",
           "voting": "voting",
           "height": 3,
@@ -908,8 +908,8 @@ getStatus:
           "quorum": true,
           "chain": {
             "height": 3,
-            "slot": 212,
-            "time": 1799442888,
+            "slot": 163,
+            "time": 1799443105,
             "events": "11"
           },
           "history": {
@@ -922,14 +922,14 @@ getStatus:
           "settling": {
             "payer": "9FjA4JvG28qn2BjdzovxwnXSKqKFaH8tek6r9kcmTHEZ",
             "lamports": "100000000000",
-            "since": 1799442887,
+            "since": 1799443105,
             "heights": 0,
             "spent": "0",
             "earned": []
           },
-          "state_digest": "a0b13df4db784ab8a00875da3bafd96aa343a79df83bdddfb7f139ec58b708ce",
-          "started": 1799442886,
-          "time": 1799442888
+          "state_digest": "929dbd1ee00a3cabc22a003a0e9ab109cc41e80b41bffb1eabfa371da639577e",
+          "started": 1799443104,
+          "time": 1799443105
         }
 getVaultItems:
     request: |
@@ -944,13 +944,13 @@ getVaultItems:
         }
 getVaultTransaction:
     request: |
-        GET /api/vault/transactions/3HsJ35tfmvK2kSR5ki9XyMQzq4vyuZrc2hf1BT8B7CF72RwQKW8zrq6bJ4VPZ7HXQSKTAgUewpKEow2vADUGPTRo
+        GET /api/vault/transactions/5CmpqQUFU96WcXtUycYLgZE1bn3F4vXkh34LM7inLBWX1ndvrYaGhNoXvxN1Rx5wm5QDj9VVnR3QeF9boBtJ4YHa
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "signature": "3HsJ35tfmvK2kSR5ki9XyMQzq4vyuZrc2hf1BT8B7CF72RwQKW8zrq6bJ4VPZ7HXQSKTAgUewpKEow2vADUGPTRo",
+          "signature": "5CmpqQUFU96WcXtUycYLgZE1bn3F4vXkh34LM7inLBWX1ndvrYaGhNoXvxN1Rx5wm5QDj9VVnR3QeF9boBtJ4YHa",
           "state": "finalized"
         }
 getVaultWallet:
@@ -989,29 +989,29 @@ getVoid:
             "height": 1,
             "generation": 0,
             "cause": "generation",
-            "time": 1799442887,
+            "time": 1799443105,
             "intents": 1
           },
           "ids": [
-            "bafkreiemkyjfjljppgofrvcjhw3zqkjdrp7qcwfn774pvqeerlhq7cadge"
+            "bafkreicjsfrjhnulocduxtn4ck4ld6hcb3ygktbxboiwvkaul2jmj7436u"
           ],
           "slices": [
             {
-              "slice_body": "b0617601646c617374f464726f6f7458207492af7e75f209fba7efe6873065b27f730c301b6da09305433646d9260d4b666474696d651a6b4152f36476696577006562797465731901246565706f63680065736c696365016668656967687401666c65616465725820bde1f4826b31651a293d2c83c132931d207c4b27a57763413db4117dcfa7e97c6762756e646c657381a26574616b656e41016662756e646c65d82a582500017112204d77d6401a3aed23addcc1a55291e07e83947305698ca316d4ab5f5c7ff131f0676e6574776f726b582031bbe8faa757c5d88875429ae9011ce7c781aa28c836dc785ecd44af0b24d7bb686375745f686173685820d3c0d6331b92413b32189af1d966087f2c88cf2c5c865f359c88d3b7153bc7906870726576696f7573582031bbe8faa757c5d88875429ae9011ce7c781aa28c836dc785ecd44af0b24d7bb6a6375745f6e756d626572046a67656e65726174696f6e00",
+              "slice_body": "b0617601646c617374f464726f6f745820afe6664b4054e930430bb8365036aa8971154abf6e633bd7d4d5106507e524d96474696d651a6b4153cc6476696577006562797465731901246565706f63680065736c696365016668656967687401666c656164657258205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c96762756e646c657381a26574616b656e41016662756e646c65d82a58250001711220a94b248522320fb453a9e9f6fc3eaa471c31de0abcdd06180aec48397579d5e9676e6574776f726b58201663290bf1e39f5f64941fe3fe65b482f60ee1eec4e749c0f0bd1489bd60e70e686375745f6861736858208317605f04f63d828fcd44c0f758226466306610e36bd037ab242ce89ab742986870726576696f757358201663290bf1e39f5f64941fe3fe65b482f60ee1eec4e749c0f0bd1489bd60e70e6a6375745f6e756d626572046a67656e65726174696f6e00",
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
                     "member": "76mgSo53UCmLDquXRsVdkMDiCcY9xeNGRcrn2SABnBng",
-                    "sig": "3EZ5VG3jV3LSu3qH4HgY5PbpRfqC7nQjGGomQFZRbt4NH9pnNnw5XDqET4cSNKR9hmB2KVjtBCAQH9JHnWyrNLw5"
-                  },
-                  {
-                    "member": "DnDtfQLvSqCHDQ8aBRrKt49wgJSzVBgkn1EvjdMDEUwm",
-                    "sig": "25YvH9vDLCDRFTVCcsCCscfAUAUFmWUsivMmeNkBz796TCHPMKnFkw9asaSVkJZ5CodZWGJkGLw9wY4YjUf2XueL"
+                    "sig": "5s98A59Foao1LK85KrnaxddnaHAnPfEVy5LS2xY6Y5xsjrNioPa6jo1R9xu6zZnEFXkxYw51P2MGizUHZf1WqgyG"
                   },
                   {
                     "member": "EDFVmfBfJzWBCPFJbmb9z7c4Ze8BEFyjaUMLgRtBN4uT",
-                    "sig": "bhzttbFsEAXxsp6TiDaAJLpAGmbTVvoW2hrU99YpaHZ4NLpTSMhcCjEFXjhYoMWnNoJ1xpmEeS3xySViftutRRg"
+                    "sig": "5HUZ1g6NyeqG5b2f3fFEEzLz6RB49VqLuoJ2E4yzQyHuHmySYxKZM9RA6Z4wRM5ectw6pU21GQTJEw6mDoMN2FGs"
+                  },
+                  {
+                    "member": "J36KcSaajzKwwr8xkPMjN2Mn79MpBgF1U9UbohokQQEY",
+                    "sig": "3jkiP88YPnV696arDcsQBttGkooYysdkjGupsZe3E3tHqVgZG92cBFkEpvkwpgnRg9JzKJpLFCHUEmqCrNP9dQEw"
                   }
                 ]
               }
@@ -1047,14 +1047,14 @@ getWallet:
               "symbol": "USDC",
               "max_volume": "500000",
               "used": "0",
-              "expires": 1799443487,
+              "expires": 1799443705,
               "actions": [
                 "pay"
               ]
             }
           ],
           "pending": [
-            "bafkreid2dveh4mzvsoej5wbfmehgb446u6uze7eql3cgfs7lqep2gmslsy"
+            "bafkreihg2vw3zegieaowo7nlxw2zdihtloirhyateyoljp7wpuqrgmpoby"
           ],
           "height": 2,
           "pending_sessions": [],
@@ -1073,7 +1073,7 @@ health:
             {
               "name": "chain",
               "status": "healthy",
-              "detail": "finalised slot 186, event 9; endpoint 1 answers (61920 calls a day)"
+              "detail": "finalised slot 163, event 11; endpoint 1 answers (102240 calls a day)"
             },
             {
               "name": "peers",
@@ -1088,12 +1088,12 @@ health:
             {
               "name": "disk",
               "status": "healthy",
-              "detail": "0 MB used, 23587 MB free, heights from 1 on are kept; about 0 MB of certificates and events are never pruned; at the present pace the volume lasts over 10 years"
+              "detail": "0 MB used, 23676 MB free, heights from 1 on are kept; about 0 MB of certificates and events are never pruned; at the present pace the volume lasts over 10 years"
             },
             {
               "name": "descriptors",
               "status": "healthy",
-              "detail": "66 of 20000 are open"
+              "detail": "64 of 20000 are open"
             },
             {
               "name": "certificate",
@@ -1103,17 +1103,17 @@ health:
             {
               "name": "voting",
               "status": "healthy",
-              "detail": "height 3, view 0"
+              "detail": "height 4, view 0"
             },
             {
               "name": "rounds",
               "status": "healthy",
-              "detail": "height 3 is at view 0"
+              "detail": "height 4 is at view 0"
             },
             {
               "name": "sync",
               "status": "healthy",
-              "detail": "settled height 2"
+              "detail": "settled height 3"
             },
             {
               "name": "settler",
@@ -1172,19 +1172,19 @@ listAsks:
         {
           "asks": [
             {
-              "id": "bafkreid2dveh4mzvsoej5wbfmehgb446u6uze7eql3cgfs7lqep2gmslsy",
+              "id": "bafkreihg2vw3zegieaowo7nlxw2zdihtloirhyateyoljp7wpuqrgmpoby",
               "intent": {
                 "v": 1,
-                "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+                "network": "cluster-test DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
                 "kind": "ask",
                 "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
                 "amount": "120000",
                 "item": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr/ticket-7",
                 "nonce": "4",
-                "created": 1799442887,
-                "expires": 1799443487,
-                "sig": "4XXFyZ8XzPW6N2NMHgv1LexwwppKQJEW251Loo6J9SN9zo2pcCoEj6hjyrsA27gvzpuy6rJ8EE3dojPBGTYo1Lcs"
+                "created": 1799443105,
+                "expires": 1799443705,
+                "sig": "25E1dJXJj8huxzc6ANDCHFsrK32nMLqsKCy2Dbwyhzppr71xd2JBcpfy8i7hkUMQd7bZCJMybo77YMfXqhBaXnfS"
               }
             }
           ]
@@ -1202,12 +1202,12 @@ listCatalogues:
               "name": "Studio",
               "signed": {
                 "version": 1,
-                "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+                "network": "DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
                 "issuer": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "domain": "studio.example",
                 "index": "bafkreiadegq6wfldnk3nzg7gd6i6o67r265ntq2lr5zpld6w7tlmo47vsy",
-                "created": 1799442886,
-                "signature": "63XXtEb3NovSxKbR56J9zhvcecRhBinYAN2Xs8hymfoYTzSiwERXbBAigCG9nqZ8KLUdpcnDao9d5A76emMKX9zs"
+                "created": 1799443104,
+                "signature": "33hQA77Gkox1LUk3LxcCs2Voxj6xgx6jYeBZrwqL3nHryQLzHEW6iFTxyVdguytod1ymhPco5LGjkzRTLXysNH77"
               }
             }
           ]
@@ -1222,18 +1222,17 @@ listPeers:
         {
           "id": "12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69",
           "addresses": [
-            "/ip4/127.0.0.1/tcp/40093/p2p/12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69"
+            "/ip4/127.0.0.1/tcp/36133/p2p/12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69"
           ],
           "peers": [
             {
               "id": "12D3KooWH64Y22LAE4xnCLFDqBKwm3CX1GLF7ToSTDQibCPRGE87",
-              "address": "/ip4/127.0.0.1/tcp/54608",
+              "address": "/ip4/127.0.0.1/tcp/47400",
               "inbound": true,
               "agent": "paradox/test",
               "version": 1,
-              "latency_ms": 0.369,
               "score": 0,
-              "since": 1799442887,
+              "since": 1799443105,
               "versions": {
                 "min": 1,
                 "max": 1
@@ -1267,32 +1266,32 @@ listRounds:
           "rounds": [
             {
               "header": {
-                "network": "9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+                "network": "DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
                 "epoch": 0,
                 "height": 1,
                 "generation": 0,
-                "time": 1799442887,
+                "time": 1799443105,
                 "view": 0,
                 "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                "vrf_output": "2be27eb14ca86aa79f3b9ae30c78b08653c2df40eabb8bf0bbcece4342ddfc52",
-                "vrf_proof": "03880203eb27660e15abd8504081b096a440f998f05688b41b93ad5eb0f72c2f058463740bdd42f0336d3df3d5f776031b3d558bccc31fa22d33c690daf0a0d245399ed572109300ddabe585c119746812",
-                "previous": "7ecce29e00972056d61519f0598dd2caf8db515f8f960dc35949ceabdaa632df",
-                "batch": "bafyreifljtn73akf2safkkccyytappyhzrzdjqg63dzy6zcvlhlqcxvncq",
+                "vrf_output": "55ccbe4397f360e22235e7ea38977c65ee619115253aad1b5ae3dd782283d790",
+                "vrf_proof": "0282be6659995331a7775efacd323351bead1f9c5de1a1ddedc0e266b2f391e04e06d8cb98560fb0164e4551745e22364ec8efd9ec2f175ebcc457267fc2ade79cd6dd2a3619217b99a3d4cee1868db40d",
+                "previous": "bd22aad0b8abd2e26b98c747765366a94bf98362814320d89417f2786f5c00b0",
+                "batch": "bafyreifrpcymzsw4rhb7ljwlf2ovfwzxgz3aeewgatp4vv7kxcy62hjwki",
                 "count": 1,
                 "bytes": 437,
-                "outcome_root": "cc5dbf145c2a3d0e789ade2ee659091d3a460ddf23f84c0c7c2782268312f910",
-                "state_digest": "1c834dfdcfbad4446d3827751e2a41a9656e69fe4cd3b4736716b10edc60335c",
+                "outcome_root": "b4116c16323a44211f710d32dc99a4661e2bf3700b4bf2a6dd594fd2876e0be3",
+                "state_digest": "0ddabf9c28f021a404c45f18f476fd413e44a35a516056275588c97a45cea693",
                 "cut_number": "7",
-                "cut_hash": "f015636caab9e74e32782d5eb5d4dc5456753d908a5bb4de7179ce6f8a2d173f",
+                "cut_hash": "6cb17dd7f8443eee167387f3d774d0671d706ccb61a97028cf5f52ba8d200a4a",
                 "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-                "digest": "4ac0f8029047292db7dff0d902e2b82b79e977d1ba97b98c68fd7567f99d8006"
+                "digest": "83449550457bc87ea8a920c30d9d05d6dda2a629e39ba69b6a2dcdd468b3ad69"
               },
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
                     "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
-                    "sig": "awTQavBk8tjNEpxqDeWgKwiNEacMTEHErANVxrNJ22ME6necB67krB7DD5gW6HyD98dh1XeJBXH23TfbM9qYwMN"
+                    "sig": "3cBZMAB5SzeeJREiUmVLaptktMKUCghCnMboZeAx9vQ4a2NQY95jcqvQWKfKRdW3NEhNa6khcQiHDb1afhxiCiMM"
                   }
                 ]
               },
@@ -1321,15 +1320,15 @@ listRounds:
               "settlement": {
                 "state": "settled",
                 "transactions": [
-                  "uuoU1FXGCV3PbzvNeGzovxGG5j7sMsLgaFo8pdXrS8y8KwcpAqP4B4KgHhh6nGm4C5sPefapyYcveJq5ENNmKc1"
+                  "5Ah9DmrfKS49b8g9ckrtYoQL1rPmNUgGhxDPXn2ux326Z3UJHiREheqKEbG1NhPJT2cik9y5Tq916HRTtZbAqGYK"
                 ],
-                "slot": 155,
-                "time": 1799442887,
+                "slot": 106,
+                "time": 1799443105,
                 "chunks": 2,
                 "applied": 2,
-                "milliseconds": 56
+                "milliseconds": 18
               },
-              "decided": 1799442887
+              "decided": 1799443105
             }
           ]
         }
@@ -1345,19 +1344,19 @@ listVaultEvents:
             {
               "number": "5",
               "kind": "deposit",
-              "slot": 98,
-              "event": "026200000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0100000040420f0000000000",
+              "slot": 84,
+              "event": "025400000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0100000040420f0000000000",
               "transactions": [
-                "539QYo3mwWVVySTHbVuTT3ajkDkxwjrEDEJ9G1NhxKoL9Qp1vtrgmx6x6UajSLqxu3ZkS6Sad1tGv6kGUZWFR8kJ"
+                "3kFcEpvoze72SPNcWHRBimtdVp1dqXQmuVxM2S2gcwCsCtAh3v33tpGLVJ6MT14Wo5R5m1w6U4csabiuSWF1VG17"
               ]
             },
             {
               "number": "6",
               "kind": "deposit",
-              "slot": 98,
-              "event": "026200000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0200000040420f0000000000",
+              "slot": 84,
+              "event": "025400000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0200000040420f0000000000",
               "transactions": [
-                "539QYo3mwWVVySTHbVuTT3ajkDkxwjrEDEJ9G1NhxKoL9Qp1vtrgmx6x6UajSLqxu3ZkS6Sad1tGv6kGUZWFR8kJ"
+                "3kFcEpvoze72SPNcWHRBimtdVp1dqXQmuVxM2S2gcwCsCtAh3v33tpGLVJ6MT14Wo5R5m1w6U4csabiuSWF1VG17"
               ]
             }
           ],
@@ -1376,7 +1375,7 @@ listVoids:
               "height": 1,
               "generation": 0,
               "cause": "generation",
-              "time": 1799442887,
+              "time": 1799443105,
               "intents": 1
             }
           ]
@@ -1396,7 +1395,7 @@ nameSuccessor:
         POST /api/successor/statements
         Content-Type: application/cbor
 
-        (220 bytes, here in hex) a7637369675840ec0a6f5d698a4af5cbf5b1005c70d92e951ce31a3eda590172293c7d2d3b13849e0e0951d90247a53a36e01c83f247dd050f5caead440841cb6c9e4e072508016375726c782068747470733a2f2f6578616d706c652e6f72672f6e6574776f726b2e6a736f6e6466726f6d58205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c964686173685820dc7455d10ae9d2f1a52747204e01a0e4e3f58be35b90b0b43b5cbea95d12ad27646d6164651a6b4151c7646e616d65667365636f6e646573696e63651a6b4151c7
+        (220 bytes, here in hex) a763736967584041798ee03a6a192848eef1c2dfef8a6a54f83e75840b03b6e9b7d8a71097287c298713963bcd88033fb9433e0f74257c648176fefe1b8fd2d6b4ffbdb0fb630a6375726c782068747470733a2f2f6578616d706c652e6f72672f6e6574776f726b2e6a736f6e6466726f6d58205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c964686173685820dc7455d10ae9d2f1a52747204e01a0e4e3f58be35b90b0b43b5cbea95d12ad27646d6164651a6b4152a1646e616d65667365636f6e646573696e63651a6b4152a1
     answer: |
         202 Accepted
         Content-Type: application/json
@@ -1424,14 +1423,14 @@ sendVaultTransaction:
         Content-Type: application/json
 
         {
-          "transaction": "AXKUXtcI0u1qbUoBaPw7+GsXwyanf6r1duqZrRIreIF7O/371JZ4f5iMnlf1F9GrxhUDVb0cZP97pmy1jYvp1wYBAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQcf8E1riSA6QB+g2jLrwofGuvp3X5ZiTGnH+EAikn+yWF6gTtE0ei7vWn2NE8FszrX1rcj1HAxU33oFef1WeuxDndQQFZ+n8urE+6fiZnvFwOBYslAOB+X29Pwxf8Qsx3rsBBKsqFU36seThfGbDSzFkK7+XpDJEROmREBc0iLsPgMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqcJNdAeB7RuXc89Wwk/QWIXGwG2sM6Prk1rQmhO8RnBB8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G8yUYnJBpyJ999W5uBKWnXqhECJymw93sz6eQ0MZgbqogIFAAUCwCcJAAYIAAQIAQMCCQcNAwEAAABAS0wAAAAAAA=="
+          "transaction": "AdI4bwXSF8Gfum9Y1l3qCo/E4efVXyPyGhCsvx8blZb88ht/H5MEGtxxwRU9vvkToBJvYi2wLGubhS8syeVq+gUBAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQcJH69b2w6ZzRj/qPAWOgBg9LWinNUR6XkPKSvmMbejomdSNxTPtlmi1hNFAJNSV1LZhxr44/aTPdbexbCtOLk2c2k1Y2BMPzl/Zuv4A1ne+9JK7nuCwK4GrA2EZ/Rj3fid1BAVn6fy6sT7p+Jme8XA4FiyUA4H5fb0/DF/xCzHegMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqW/YldEfcwPq9sVAnwkyJH6fVpkzFc4qkootKkaJH5b/8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G+8nb9xi6rLk2gBPS1D3dSG8WL50jcZtWIWeAHElHBAsQIFAAUCwCcJAAYIAAEIAwQCCQcNAwEAAABAS0wAAAAAAA=="
         }
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "signature": "3HsJ35tfmvK2kSR5ki9XyMQzq4vyuZrc2hf1BT8B7CF72RwQKW8zrq6bJ4VPZ7HXQSKTAgUewpKEow2vADUGPTRo",
+          "signature": "5CmpqQUFU96WcXtUycYLgZE1bn3F4vXkh34LM7inLBWX1ndvrYaGhNoXvxN1Rx5wm5QDj9VVnR3QeF9boBtJ4YHa",
           "state": "unseen"
         }
 setHistory:
@@ -1474,8 +1473,8 @@ signIn:
 
         {
           "key": "J9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX",
-          "text": "127.0.0.1:46755 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:46755\nVersion: 1\nNonce: 1160c694a43f282a432dcdf21d31857c953f560c6ead8585\nIssued At: 2027-01-08T21:14:48Z\nExpiration Time: 2027-01-08T21:19:48Z",
-          "sig": "5wujPCaUeZCGyAajaqseLS2a1LuaobFKt2Bb5pkQgXNsWbTAnQbCB9fX5AtUDzWtr9ZW6wr2ynTGXoAs2qGzoRJt"
+          "text": "127.0.0.1:35017 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:35017\nVersion: 1\nNonce: 583f0ef8eea2fcd2ad9996a44fecde66b742a58dd156552e\nIssued At: 2027-01-08T21:18:25Z\nExpiration Time: 2027-01-08T21:23:25Z",
+          "sig": "2J1QWyRVizJ9vr1pPD5NfwaM89vJnUzGjCrWXw6GFFtu1fpGXzXiM6Bz2UQphgfYGA2AsQktCTCxJStT9j71iAr6"
         }
     answer: |
         200 OK
@@ -1483,7 +1482,7 @@ signIn:
 
         {
           "token": "TOKEN",
-          "expires": 1799446488,
+          "expires": 1799446705,
           "log_level": "info"
         }
 signOut:
@@ -1505,7 +1504,7 @@ streamEvents:
         Content-Type: text/event-stream
 
         event: wallet
-        data: {"wallet":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","state":"decided","height":3,"intents":[{"id":"bafkreibbvb2yj4sbsjtmsedqlnfux37uc66ptqw6wh2bbavx5oye5btave","kind":"pay","direction":"in","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","symbol":"USDC","amount":"10000","fee":"10","counterparty":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"}]}
+        data: {"wallet":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","state":"decided","height":3,"intents":[{"id":"bafkreibsccssrcfbgdvusegr2ql372o4rwiinxajgiqpsgqxg2cr33valq","kind":"pay","direction":"in","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","symbol":"USDC","amount":"10000","fee":"10","counterparty":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"}]}
 submitIntents:
     request: |
         POST /api/intents
@@ -1513,7 +1512,7 @@ submitIntents:
 
         {
           "v": 1,
-          "network": "cluster-test 9Xya9MPkgRD8G1p46DRykiL6LJywto6nDGSwP73kK6Ni",
+          "network": "cluster-test DjJiTUTQAUfwWkEaTfHACN7sQydJD3TbfuRKob8gmsBu",
           "kind": "pay",
           "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -1521,10 +1520,10 @@ submitIntents:
           "amount": "250000",
           "fee": "250",
           "nonce": "1",
-          "created": 1799442887,
-          "expires": 1799443487,
+          "created": 1799443105,
+          "expires": 1799443705,
           "memo": "order 1042",
-          "sig": "2zhBvAEKDkV5UXwPLDkUotKECxPBALkEwXADKyMbYYfA9G3yAxQuJTWs2sQcKWWLMoGqH3VdQZW4cCocsAC98Pmz"
+          "sig": "5rXLjqsp6iveVuJd2wUBa4cVcrdWRHzZp1wuAZzvzkZSGkhgEFmdXAxG8uJfmmagcpnnUgUgYp5h2b6KX1dJQt4A"
         }
     answer: |
         202 Accepted
@@ -1533,7 +1532,7 @@ submitIntents:
         {
           "results": [
             {
-              "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
+              "id": "bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq",
               "state": "pending"
             }
           ]
@@ -1542,20 +1541,20 @@ walletConfirmed:
     request: |
         POST /paradox
         webhook-id: confirmed-1-0-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT-1-1
-        webhook-timestamp: 1799442887
-        webhook-signature: v1,n/KhEbeU+XqLWt1YPjbXFvqpBhaRkNTBW1sCm5e0bJ8=
+        webhook-timestamp: 1799443105
+        webhook-signature: v1,lDCr6bCL8TIt7bkNNxPpEjmU2HoH5kpdhy5LiFw7/x0=
         Content-Type: application/json
 
         {
           "type": "wallet.confirmed",
-          "timestamp": "2027-01-08T21:14:47.636693353Z",
+          "timestamp": "2027-01-08T21:18:25.000732787Z",
           "data": {
             "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
             "state": "confirmed",
             "height": 1,
             "intents": [
               {
-                "id": "bafkreiemkyjfjljppgofrvcjhw3zqkjdrp7qcwfn774pvqeerlhq7cadge",
+                "id": "bafkreicjsfrjhnulocduxtn4ck4ld6hcb3ygktbxboiwvkaul2jmj7436u",
                 "kind": "pay",
                 "direction": "in",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -1573,20 +1572,20 @@ walletSettled:
     request: |
         POST /paradox
         webhook-id: settled-1-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT
-        webhook-timestamp: 1799442888
-        webhook-signature: v1,8s1BVXfeOYcqhu+v9+P1+RkjjOyC+rb8Mx7Y09gu6T0=
+        webhook-timestamp: 1799443105
+        webhook-signature: v1,WKJ90WwLlF+kDmmeu/NATxyLcjFlDSJ2Tcxt3YLwFf8=
         Content-Type: application/json
 
         {
           "type": "wallet.settled",
-          "timestamp": "2027-01-08T21:14:48.101432465Z",
+          "timestamp": "2027-01-08T21:18:25.987813791Z",
           "data": {
             "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
             "state": "settled",
             "height": 1,
             "intents": [
               {
-                "id": "bafkreifx6m7emntodti5azfntjah3bk2jvbghofmyq3n5xiwfzptpsg5de",
+                "id": "bafkreidnpp75uo3rite4r73wae7glh3ocicb7wo5ohp4hyld5rbjn4bbyq",
                 "kind": "pay",
                 "direction": "in",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -1605,20 +1604,20 @@ walletVoided:
     request: |
         POST /paradox
         webhook-id: voided-1-0-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT-1-1
-        webhook-timestamp: 1799442887
-        webhook-signature: v1,cyFLrlg2fG4yIYOBAnaBzKObaXrraFTf5cM5oFNDguc=
+        webhook-timestamp: 1799443105
+        webhook-signature: v1,tw007lIWK3Lv7wa2WbR4wiuEJl9Xl0VbZocideUR94k=
         Content-Type: application/json
 
         {
           "type": "wallet.voided",
-          "timestamp": "2027-01-08T21:14:47.739696062Z",
+          "timestamp": "2027-01-08T21:18:25.104600054Z",
           "data": {
             "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
             "state": "voided",
             "height": 1,
             "intents": [
               {
-                "id": "bafkreiemkyjfjljppgofrvcjhw3zqkjdrp7qcwfn774pvqeerlhq7cadge",
+                "id": "bafkreicjsfrjhnulocduxtn4ck4ld6hcb3ygktbxboiwvkaul2jmj7436u",
                 "kind": "pay",
                 "direction": "in",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",

@@ -3646,6 +3646,7 @@ var highestRate = (founders) => founders > 100n ? founders : 100n;
 var feeAt = (bps, amount) => amount * bps / 10000n;
 var feeOf = (network, amount) => feeAt(network.feeBps, amount);
 var ratesOf = (network) => network.rates ?? [{ bps: network.feeBps }];
+var highestFeeOf = (network, amount) => feeAt(highestRate(ratesOf(network)[0].bps), amount);
 function fittingRates(network, { amount = 0n, fee = 0n, expires }) {
   return ratesOf(network).filter(({ bps }) => feeAt(bps, amount) === fee).map(({ bps, ends: ends2 = expires }) => ({ bps, valid: ends2 >= expires })).sort((a, b) => Number(b.valid) - Number(a.valid));
 }
@@ -8300,7 +8301,7 @@ function isEqual2(network, record, plan) {
     return false;
   }
   const draft = plan.build(old.nonce, old.created, signingKey(old));
-  return intentId(network, { ...draft, expires: old.expires }) === record.id;
+  return isSameWish(network, { ...draft, expires: old.expires }, old);
 }
 function refuseEqual(network, unfinished, plan) {
   if (unfinished.some(({ reference }) => reference === plan.reference)) {
@@ -13773,7 +13774,10 @@ var Wishes = class {
       return true;
     }
     const found = await new Search(inquiry, signaturesOf(network, record), record.omitted).decisive();
-    return found?.proof !== void 0 && decide(fate, found.proof).stage === "lost";
+    if (found?.proof === void 0 || decide(fate, found.proof).stage !== "lost") {
+      return false;
+    }
+    return (await this.settings.store.get(record.reference) ?? record).id === record.id;
   }
   /** Remembers how a call has ended. */
   onReport(record) {
@@ -14268,6 +14272,43 @@ function checked(wallet2, account, message, signed, signature) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, { wallet: wallet2.name });
   }
   return signature;
+}
+
+// packages/client/dist/subscriptionlinks.js
+function checkPlan(network, payee, key, plan) {
+  const { mint, per, label, message, returnUrl } = plan;
+  const { amount, ...checked3 } = checkRequest(network, { to: payee, mint, amount: plan.amount, label, message, returnUrl });
+  if (amount === void 0 || !periods.includes(per)) {
+    throw invalid3("a subscription needs an amount, and minute, hour, day, week or month as per");
+  }
+  if (key === "" || parseKey(key) === checked3.to) {
+    throw invalid3("a subscription needs a key of its own");
+  }
+  return { ...checked3, key, amount, per, maxVolume: amount + highestFeeOf(network, amount) };
+}
+function parseSubscriptionLink(network, link) {
+  const parts = readLink(network, "subscribe", link);
+  if (parts === void 0) {
+    return void 0;
+  }
+  const { get, to, ...plan } = parts;
+  return checkPlan(network, to, get("key") ?? "", { ...plan, amount: get("amount"), per: get("per") });
+}
+function subscriptionBudget({ to, key, mint, per, maxVolume }) {
+  return { key, mint, maxVolume, period: per, payees: [to], subscription: true };
+}
+function subscriptionTerm(per, now, start = now) {
+  const ends2 = lastBoundary(per, start, now) - 1;
+  return { ends: ends2, periods: periodAt(per, start, ends2).index - periodAt(per, start, now).index + 1 };
+}
+function subscriptionOf(network, { standing: standing2, maxVolume, used, expires }) {
+  const per = standing2?.period;
+  if (per === void 0 || standing2?.payees.length !== 1 || periodAt(per, standing2.start, expires).end !== expires + 1) {
+    return void 0;
+  }
+  const whole2 = 10000n;
+  const amount = ((maxVolume + 1n) * whole2 - 1n) / (whole2 + highestFeeOf(network, whole2));
+  return { to: standing2.payees[0], amount, per, maxVolume, next: used > 0n ? standing2.renews : void 0, ends: expires };
 }
 
 // packages/core/dist/ledger/batch.js
@@ -15436,6 +15477,7 @@ export {
   isOnCurve,
   isParadoxError,
   maxProofBytes,
+  maxStandingLife,
   mintOf,
   networkHash,
   parseAmount,
@@ -15443,11 +15485,16 @@ export {
   parseIntentText,
   parseKey,
   parseNetworkFile,
+  parseSubscriptionLink,
+  periodAt,
   proofSteps,
   refusesCluster,
   sendsItself,
   signInWith,
   splitItem,
+  subscriptionBudget,
+  subscriptionOf,
+  subscriptionTerm,
   voids,
   watchWallets,
   wrappedSol
