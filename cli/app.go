@@ -62,6 +62,7 @@ type cli struct {
 
 	Wallet   walletCmd   `cmd:"" group:"Money:" help:"Manage keys, deposits and withdrawals."`
 	Intent   intentCmd   `cmd:"" group:"Money:" help:"Pay, buy, sell and issue by signing intents."`
+	Refund   refundCmd   `cmd:"" group:"Money:" help:"Pay a payment back, wholly or in part, once."`
 	Payout   payoutCmd   `cmd:"" group:"Money:" help:"Pay the rows of a spreadsheet, each exactly once."`
 	Clearing clearingCmd `cmd:"" group:"Money:" help:"Clear debts between parties, with deposits of the net only."`
 	Session  sessionCmd  `cmd:"" group:"Money:" help:"Let other keys spend for a wallet, within limits."`

@@ -1,0 +1,92 @@
+package paying
+
+import (
+	"context"
+	"errors"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/sheets/networks"
+)
+
+// A RefundOrder is a refund that a command wants sent.
+type RefundOrder struct {
+	Payment intent.ID
+	// Reference names one of several refunds of the payment, or is empty.
+	Reference string
+	// Draft is the refund apart from its nonce and times, which the outbox chooses.
+	Draft intent.Intent
+}
+
+// Refund is [Payer.Send] for a refund, whose rules are those of [client.Outbox.RefundPart]. The outcome need not be
+// closed: its record stays, so that the other refunds of the payment find it.
+func (p *Payer) Refund(ctx context.Context, order RefundOrder) *Outcome {
+	_ = networks.Keep(p.Home, p.File) // Without the file, a testnet that is founded anew counts as a successor.
+
+	limited, limit, stop := withLimit(ctx, p.HeightTimeout)
+	defer stop()
+
+	upkeep := p.User.Upkeep(ctx)
+
+	var shown uint64
+
+	sign := func(i *intent.Intent) (*intent.Signed, error) {
+		if i.Kind != intent.Pay {
+			defer limit.pause()()
+			return upkeep.Sign(i)
+		}
+
+		before := shown
+		shown = i.Nonce
+
+		if before == 0 {
+			defer limit.pause()()
+		}
+
+		return p.User.Sign(ctx, i, before, "")
+	}
+
+	submit := func() client.Sent {
+		box, err := p.open(limited, order.Draft.From, p.HeightTimeout)
+		if err != nil {
+			return client.Sent{Err: err}
+		}
+		defer box.Close()
+
+		return box.WithUpkeep(upkeep).RefundWith(
+			limited, p.File, order.Draft.SigningKey(), sign, order.Payment, order.Draft.Amount, order.Reference)
+	}
+
+	out := &Outcome{payer: p, order: Order{Intent: order.Draft, Reference: order.Draft.Memo}}
+	out.Sent = p.resend(limited, &order.Draft, submit)
+
+	return out
+}
+
+// resend calls submit, and does so again while the user wants a refusal retried.
+func (p *Payer) resend(ctx context.Context, i *intent.Intent, submit func() client.Sent) client.Sent {
+	for last := (client.Sent{}); ; {
+		sent := submit()
+		if last.Code != "" && !last.Resumed { // The earlier call was this command's.
+			sent.Resumed = false
+			sent.Result.Resumed = false
+		}
+
+		if sent.Err != nil && ctx.Err() != nil && last.Code != "" { // The refusal says more than the end of the time.
+			if errors.Is(sent.Err, client.ErrUncertain) {
+				last.Signed = sent.Signed
+				last.Err = ErrRetryUnanswered
+			}
+
+			return last
+		}
+
+		isRetried := sent.Retryable() && p.User.Retries(ctx, i, sent.Result, last.Result)
+		if !isRetried || backoff.Sleep(ctx, ResendPause) != nil {
+			return sent
+		}
+
+		last = sent
+	}
+}
