@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 const (
@@ -154,8 +155,8 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 		return false, errors.Join(err, s.save(d.Home))
 	}
 	if err != nil {
-		return false, fmt.Errorf("sending the node its file and addresses: %w; the lease still costs money, "+
-			"and `paradox akash deploy` tries again", err)
+		return false, usererr.Advise(fmt.Errorf("sending the node its file and addresses: %w", err),
+			usererr.Repeat("the lease still costs money, so deploy again"))
 	}
 
 	if after.Version != "" && after.Version == s.Replaces || sameContainers(before, want) && !d.rotatesVariable(s) {

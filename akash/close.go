@@ -88,8 +88,9 @@ func (d *Deployer) closeRecorded(ctx context.Context, s *State) error {
 		}
 	}
 
-	return fmt.Errorf("deployment %s may still cost money: %w; run `paradox akash close` again",
-		s.DSeq, cmp.Or(failure, errors.New("the Console does not show it as closed yet")))
+	return usererr.Advise(fmt.Errorf("deployment %s may still cost money: %w",
+		s.DSeq, cmp.Or(failure, errors.New("the Console does not show it as closed yet"))),
+		usererr.Command("close it again", "akash", "close"))
 }
 
 // isClosed reports whether the Console shows a deployment as closed. It reads nothing else of the answer, because a

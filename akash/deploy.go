@@ -14,6 +14,9 @@ import (
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
+// closeFirst is the advice for a deployment that can have no lease.
+const closeFirst = "close it, then deploy again"
+
 // Defaults of a Deployer.
 const (
 	defaultPoll   = 3 * time.Second
@@ -255,7 +258,7 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 			return err
 		}
 
-		err = fmt.Errorf("%w; the account shows no new deployment, and `paradox akash deploy` asks again", err)
+		err = usererr.Advise(fmt.Errorf("%w; the account shows no new deployment", err), usererr.Repeat("deploy again"))
 		return errors.Join(err, removeState(d.Home))
 	case errors.Is(err, ErrLost):
 		return err // the next run looks
@@ -402,12 +405,15 @@ func (d *Deployer) acceptBid(ctx context.Context, s *State) (again bool, err err
 	case lookErr != nil:
 		return false, errors.Join(err, lookErr)
 	case lot.ActiveLease() != nil:
-		return false, fmt.Errorf("the lease exists and is paid for, but the provider has not taken the manifest: %w; deploy again tries it once more, `paradox akash close` ends it", err)
+		return false, usererr.Advise(
+			fmt.Errorf("the lease exists and is paid for, but the provider has not taken the manifest: %w", err),
+			usererr.Repeat("deploy again to try it once more"), usererr.Command("or end it", "akash", "close"))
 	case no.Code == codeNoProvider:
 		s.Stage, s.Lease = stageCreated, nil
 		return false, cmp.Or(s.save(d.Home), errNoProvider)
 	case s.Manifest == "" && !errors.Is(err, ErrUnreachable):
-		return false, fmt.Errorf("no lease, perhaps since the answer with the manifest was lost: %w; `paradox akash close`, then deploy again", err)
+		return false, usererr.Advise(fmt.Errorf("no lease, perhaps since the answer with the manifest was lost: %w", err),
+			usererr.Command(closeFirst, "akash", "close"))
 	}
 
 	bids, lookErr := d.Console.Bids(ctx, s.DSeq)
@@ -447,7 +453,8 @@ func (l *DeploymentInfo) ActiveLease() *Lease {
 // CheckActive returns ErrClosed if the deployment, or every lease it had, has ended.
 func (l *DeploymentInfo) CheckActive() error {
 	if l.Deployment.State != stateActive {
-		return fmt.Errorf("%w: %s is %s; `paradox akash close` forgets it here", ErrClosed, l.Deployment.ID.DSeq, l.Deployment.State)
+		return usererr.Advise(fmt.Errorf("%w: %s is %s", ErrClosed, l.Deployment.ID.DSeq, l.Deployment.State),
+			usererr.Command("forget it here", "akash", "close"))
 	}
 	if len(l.Leases) > 0 && l.ActiveLease() == nil {
 		last := l.Leases[len(l.Leases)-1]
@@ -455,7 +462,8 @@ func (l *DeploymentInfo) CheckActive() error {
 		if last.Reason != "" {
 			why += " (" + last.Reason + ")"
 		}
-		return fmt.Errorf("%w: %s; `paradox akash close`, then deploy again; the volume is gone with the lease", ErrClosed, why)
+		return usererr.Advise(fmt.Errorf("%w: %s; the volume is gone with the lease", ErrClosed, why),
+			usererr.Command(closeFirst, "akash", "close"))
 	}
 	return nil
 }
@@ -520,9 +528,10 @@ func (d *Deployer) chooseBid(ctx context.Context, s *State, silent []string) (*O
 			}
 
 			sdl, _ := Parse([]byte(s.SDL)) // The offers were ranked by it.
-			err = fmt.Errorf("%w; `paradox akash deploy` waits again. A deployment's price and resources are fixed: "+
-				"to pay more or ask for less, run `paradox akash close`, change the file and deploy it.\n%s",
-				err, sdl.narrowing())
+			err = usererr.Advise(err, usererr.Repeat("deploy again to wait longer"),
+				usererr.Command("a deployment's price and resources are fixed, so to pay more or ask for less, close it, "+
+					"change the file and deploy that", "akash", "close"),
+				usererr.Prose("%s", sdl.narrowing()))
 			return nil, errors.Join(err, d.Operator.Lease(ctx, offers, nil))
 		}
 

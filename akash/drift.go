@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // A home is not the only writer of its lease: another home or the Console's website can send a file too. So every
@@ -58,8 +60,8 @@ func (d *Deployer) reconcile(ctx context.Context, s *State) error {
 func (d *Deployer) readManifest(ctx context.Context, s *State) (err error) {
 	s.running, err = d.Console.runningServices(ctx, *s.Lease)
 	if err != nil {
-		return fmt.Errorf("the file is not compared with the lease, so it is not sent: %w. Keep the lease, and run "+
-			"`paradox akash deploy` again later, or ask the provider", err)
+		return usererr.Advise(fmt.Errorf("the file is not compared with the lease, so it is not sent: %w", err),
+			usererr.Repeat("keep the lease, and ask the provider or deploy again later"))
 	}
 
 	return nil

@@ -244,7 +244,7 @@ func (c *Console) Explain(ctx context.Context, lot *DeploymentInfo, h *Health) e
 	e := &NodeError{Health: h, Price: lease.Price, silent: lease.Status.isSilent()}
 	e.Log, e.NoLog = c.lastLog(ctx, lease.ID, lastLines)
 
-	return e
+	return usererr.Advise(e, e.hints()...)
 }
 
 func (e *NodeError) Error() string {
@@ -272,22 +272,25 @@ func (e *NodeError) Error() string {
 		fmt.Fprintf(&b, ", $%.2f a month", price/1e6*BlocksPerMonth)
 	}
 
-	const closing = "`paradox akash close` ends the lease and deletes the node's keys"
+	return b.String()
+}
+
+// hints returns the ways on. They are prose, because closing deletes the keys, and only deploy knows the file.
+func (e *NodeError) hints() []usererr.Hint {
+	closing := usererr.Prose("`paradox akash close` ends the lease and deletes the node's keys")
+	again := usererr.Prose("`paradox akash deploy` waits again or sends a corrected file")
 
 	switch {
 	case e.Health.Condition == NotStarted:
-		b.WriteString(". `paradox akash deploy` waits again; " + closing + ".\n" + stuckAdvice)
+		return []usererr.Hint{usererr.Prose("`paradox akash deploy` waits again"), closing, usererr.Prose(stuckAdvice)}
 	case e.Health.Condition == Unreachable, e.silent:
-		b.WriteString(". Keep it, because the node may still run and have its keys. Try again later or from another " +
-			"network, or ask the provider; `paradox akash deploy` waits again or sends a corrected file")
+		return []usererr.Hint{usererr.Prose("Keep it, because the node may still run and have its keys. " +
+			"Try again later or from another network, or ask the provider"), again}
 	case e.Health.full:
-		b.WriteString(". Keep it, because it has the keys. Its volume cannot grow, but " + moveAdvice)
-	default:
-		b.WriteString(". `paradox akash deploy` waits again or sends a corrected file. If the volume is full, " +
-			moveAdvice + "; " + closing)
+		return []usererr.Hint{usererr.Prose("Keep it, because it has the keys. Its volume cannot grow, but " + moveAdvice)}
 	}
 
-	return b.String()
+	return []usererr.Hint{again, usererr.Prose("if the volume is full, " + moveAdvice), closing}
 }
 
 // Is reports whether target is ErrNotReady or its class.

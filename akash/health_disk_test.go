@@ -1,6 +1,7 @@
 package akash
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -14,7 +15,7 @@ func TestAHealthyDiskIsReportedAndIsNoFinding(t *testing.T) {
 
 // A move first ends the node's votes, and then cannot export a damaged database.
 func TestADamagedDatabaseIsNotAdvisedToMove(t *testing.T) {
-	got := (&NodeError{Health: &Health{Condition: Unhealthy}}).Error()
+	got := fmt.Sprint((&NodeError{Health: &Health{Condition: Unhealthy}}).hints())
 	if want := "is full, " + moveAdvice; !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q in it", got, want)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/cli/internal/akashkeys"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/node/config"
 )
@@ -47,9 +48,10 @@ func (f akashFlags) console(a *app, c *config.Loaded, chain string) (_ *akash.Co
 	}
 
 	if key == "" {
-		return nil, badInput("no API key: make one at https://console.akash.network under Settings, API Keys, and " +
-			"put it in PARADOX_AKASH_KEY or in a file that PARADOX_AKASH_KEY_FILE names; " +
-			"`paradox akash practice` needs no account")
+		return nil, usererr.Advise(badInput("no API key"),
+			usererr.Prose("make one at https://console.akash.network under Settings, API Keys, and "+
+				"put it in PARADOX_AKASH_KEY or in a file that PARADOX_AKASH_KEY_FILE names"),
+			usererr.Command("or practise without an account", "akash", "practice"))
 	}
 
 	console, err := akash.NewConsole(akash.ConsoleConfig{
@@ -85,7 +87,7 @@ func usdPerUnit(akt float64) map[string]float64 {
 func readSDL(path string) (*akash.SDL, error) {
 	b, err := akash.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, badInput("%w; `paradox akash sdl > %s` writes one", err, path)
+		return nil, usererr.Remedy(errInput.Wrap(err), "`paradox akash sdl > %s` writes one", path)
 	}
 	if err != nil {
 		return nil, errInput.Wrap(err)

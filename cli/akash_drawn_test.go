@@ -129,9 +129,9 @@ func (d *drawnTenant) insist(command string, more ...string) {
 			d.useKey(d.server.CurrentKey())
 		case says("close --forget") && len(d.billed()) == 0: // The tenant has looked at the Console's website.
 			d.insist("close", "--forget")
-		case says("`paradox akash close` forgets it here"):
+		case says("forget it here"):
 			d.insist("close")
-		case says("`paradox akash close`, then deploy again"):
+		case says("close it, then deploy again"):
 			d.insist("close")
 		case says("admit another member"), says("ask the provider"):
 			d.server.Change(func(all []*akashtest.Deployment) { // The provider comes back in time.
@@ -139,7 +139,7 @@ func (d *drawnTenant) insist(command string, more ...string) {
 				all[len(all)-1].ClusterDown = false
 			})
 
-			if says("`paradox akash deploy`") {
+			if says("paradox akash deploy") {
 				command = "deploy"
 			}
 		case says("add credits"):
@@ -148,7 +148,7 @@ func (d *drawnTenant) insist(command string, more ...string) {
 			d.insist("close")
 			d.askForLess(said)
 		case code == exitUnreachable:
-		case says("`paradox akash deploy`"), says("a run of deploy was interrupted"):
+		case says("paradox akash deploy"), says("a run of deploy was interrupted"):
 			command = "deploy"
 		default:
 			d.t.Fatalf("akash %s: got exit %d, want a remedy that can be followed", command, code)

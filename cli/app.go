@@ -128,6 +128,7 @@ type app struct {
 	sealWork        int            // scrypt work factor of the key files and backups that it seals; keys.SealWork outside tests
 
 	args    []string      // args is the command line.
+	flags   []*kong.Flag  // flags are those that its command accepts. They are nil until it is parsed.
 	timeout time.Duration // timeout is its --timeout, or 0.
 
 	// console is standard input, and signerConsole is where a signing program asks. Each is nil without a terminal.
@@ -233,6 +234,7 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 	}
 
 	a.json = c.JSON
+	a.flags = parsed.Flags()
 	a.timeout = givenTimeout(parsed)
 	if err := checkRanges(parsed); err != nil {
 		return a.fail(err)

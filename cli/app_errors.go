@@ -17,7 +17,6 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/phantom-paradox/paradox/cli/internal/pasted"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plainerr"
@@ -81,7 +80,9 @@ func (a *app) fail(err error) int {
 		err = errInterrupted // What was being read at the time is not at fault.
 	}
 	code := codeOf(err)
-	a.printError(code, errorText(err))
+	cause, hints := usererr.Split(err, errorText(err))
+	a.printError(code, cause, hints...)
+
 	return code
 }
 
@@ -97,9 +98,9 @@ func errorText(err error) string {
 	return text
 }
 
-// printError prints a message on standard error, as JSON if --json is set.
-func (a *app) printError(code int, text string) {
-	text = pasted.Hide(a.args, a.withoutSecrets(text))
+// printError prints a cause and its hints on standard error, as one line of JSON if --json is set.
+func (a *app) printError(code int, cause string, hints ...usererr.Hint) {
+	text := a.withHints(cause, hints)
 
 	if !a.json {
 		fmt.Fprintln(a.err, "paradox:", sanitize.Text(text))

@@ -19,7 +19,7 @@ import (
 type networkFlags struct {
 	Network string `transient:"" help:"The network file, or a node's address; default: the home's." placeholder:"FILE|URL"`
 
-	NetworkHash string `name:"hash" help:"The hash that the network file must have." placeholder:"HASH"`
+	NetworkHash string `name:"hash" transient:"" help:"The hash that the network file must have." placeholder:"HASH"`
 }
 
 // hasNetworkFlags reports whether the flags of a command include networkFlags.

@@ -131,6 +131,10 @@ func (c bidPlaceCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		if err := t.checkPays(ctx, t.trader.Wallet, lot.Mint, c.From == ""); err != nil {
+			return err
+		}
+
 		price := client.Price{Kind: client.BidPrice, Item: lot.Item, Mint: lot.Mint, Amount: amount}
 		t.warnOfStanding(ctx, t.trader, price, known...)
 

@@ -70,7 +70,7 @@ func TestANodeThatDoesNotAnswer(t *testing.T) {
 	s := newShell(t)
 	for _, args := range [][]string{{"status"}, {"health"}, {"peers"}, {"evidence"}, {"asks"}} {
 		_, _, err := s.run(append(args, "--node", node.URL)...)
-		if !strings.Contains(err, "nothing listens at "+node.URL+"; is a node running there") {
+		if !strings.Contains(err, "nothing listens at "+node.URL+"\nhint: is a node running there") {
 			t.Errorf("paradox %s: got %q, want that nothing listens there, and what to check", args[0], err)
 		}
 	}

@@ -110,7 +110,7 @@ func TestPayWaitsOnlyForAnEntryThatTheVaultHas(t *testing.T) {
 	pay("from", exitOK, "is pending")
 	pay("from", exitOK, "is pending", "--nonce", "9")
 
-	pay("to", exitFailed, "open one with", "--memo=unopened")
+	pay("to", exitFailed, "open the entry yourself", "--memo=unopened")
 	c.wallet(exitOK, "opened", "open", payee, "TUSD", "-y")
 	pay("to", exitOK, "is pending")
 

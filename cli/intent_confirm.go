@@ -8,6 +8,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -71,7 +72,7 @@ func (k *intentSubmitter) awaitState(
 // explainUnproven adds what to do if a node's proof does not hold.
 func explainUnproven(err error) error {
 	if errors.Is(err, client.ErrUnproven) {
-		return fmt.Errorf("%w: %w; ask another node with --node", errMismatch, err)
+		return usererr.Remedy(fmt.Errorf("%w: %w", errMismatch, err), "ask another node with --node")
 	}
 	return err
 }

@@ -44,7 +44,8 @@ func TestAFailedCommandStopsAnEqualOneUntilItsReferenceSucceeds(t *testing.T) {
 		}
 
 		reference := namedReference(t, said)
-		d.says(exitUsage, "add --reference "+reference+" to continue it; a new --reference makes another", pay...)
+		d.says(exitUsage, "add --reference "+reference+" to continue it:\n  paradox intent pay", pay...)
+		d.says(exitUsage, "\nhint: a new --reference makes another", pay...)
 
 		const note = "an earlier command has signed it"
 

@@ -9,6 +9,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -39,6 +40,9 @@ func (s intentSendCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 		if err := s.checkRecipient(ctx, k, &i.Intent); err != nil {
+			return err
+		}
+		if err := k.checkNewDebit(ctx, i); err != nil {
 			return err
 		}
 	}
@@ -137,7 +141,9 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 
 	shown, unread := k.verifyIntent(st, id)
 	if unread != nil { // It may be an opening, for which the remedy of a node's code could count twice.
-		k.wayOn = func() string { return "it may count all the same, so sign it again only with the same --nonce" }
+		k.wayOn = func() []usererr.Hint {
+			return inProse("it may count all the same, so sign it again only with the same --nonce")
+		}
 	}
 
 	if errors.Is(unread, client.ErrUnreadable) {
@@ -145,6 +151,10 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	h := submitResult{ID: id, opening: asOpening(shown)}
+	if shown != nil {
+		h.signed = &shown.Intent
+	}
+
 	k.setStatus(ctx, &h, st)
 	var failed error
 	if s.Wait != "" {

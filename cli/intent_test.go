@@ -17,6 +17,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 )
 
 // A scriptedNode is a node with prepared answers, and a wallet that uses it.
@@ -437,12 +438,13 @@ func TestRefusalsNameTheRemedy(t *testing.T) {
 	}{
 		{`"code":"no_entry","field":"to","detail":"W has no entry for mint ` + d.net.Mints[0].Mint.String() +
 			` in the vault"`,
-			"no entry for USD in the vault; open one with paradox wallet open " +
-				intent.Key{10}.String() + " USD,", pay},
-		{`"code":"no_entry","field":"from","detail":"W has no entry"`, "paradox deposit AMOUNT USD;", pay},
+			"no entry for USD in the vault\nhint: " + advice.StaysInVault +
+				"\nhint: let the payee deposit, or open the entry yourself:\n  paradox wallet open " +
+				intent.Key{10}.String() + " USD ", pay},
+		{`"code":"no_entry","field":"from","detail":"W has no entry"`, "deposit first:\n  paradox deposit 1", pay},
 		{`"code":"no_entry","field":"to","detail":"W is closing its entry","closing":true`,
-			"is closing its entry; repeat the command once the payee has done one of the two", pay},
-		{`"code":"no_entry","field":"from","detail":"W is closing its entry","closing":true`, "keep the entry with paradox wallet cancel USD,", pay},
+			"is closing its entry\nhint: repeat the command once the payee has done one of the two", pay},
+		{`"code":"no_entry","field":"from","detail":"W is closing its entry","closing":true`, "keep the entry:\n  paradox wallet cancel USD ", pay},
 		{`"code":"nonce_used","field":"nonce","detail":"nonce 1 is used"`,
 			"shows no receipt of another intent", pay},
 		{`"code":"nonce_used","field":"nonce"`, "leave --nonce out", append(pay[:len(pay):len(pay)], "--nonce=1")},

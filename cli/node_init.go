@@ -11,6 +11,7 @@ import (
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/attempt"
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -86,7 +87,7 @@ func (i initCmd) create(ctx context.Context, a *app, c *config.Loaded) error {
 		return errInterrupted
 	}
 	if len(i.RPC) > 0 && errors.Is(needs, chainrpc.ErrWrongCluster) {
-		return fmt.Errorf("--rpc: %w; give an endpoint of %s", needs, clusters.Describe(f.Cluster))
+		return usererr.Remedy(fmt.Errorf("--rpc: %w", needs), "give an endpoint of %s", clusters.Describe(f.Cluster))
 	}
 
 	settings := source.Settings()
@@ -162,13 +163,13 @@ func (i initCmd) printInit(
 // other addresses.
 func (i initCmd) source(ctx context.Context, a *app, c *config.Config) (s setup.Source, moved bool, err error) {
 	if c.Network == "" {
-		return s, false, badInput("--network is missing: give the address of a node, or a network file")
+		return s, false, usererr.Remedy(badInput("--network is missing"), "give the address of a node, or a network file")
 	}
 
 	if !config.IsURL(c.Network) {
 		b, err := bounded.ReadFile(c.Network, network.MaxFileBytes)
 		if err != nil {
-			return s, false, badInput("--network: %w; an address begins with http:// or https://", err)
+			return s, false, usererr.Remedy(badInput("--network: %w", err), "an address begins with http:// or https://")
 		}
 		s.File, err = network.Parse(b)
 		return s, false, errInput.Wrap(err)
@@ -198,9 +199,10 @@ func (i initCmd) source(ctx context.Context, a *app, c *config.Config) (s setup.
 // acceptNetwork shows the hash of a fetched network file and asks whether it is the right one.
 func (a *app) acceptNetwork(ctx context.Context, f *network.File) error {
 	if a.readSecret == nil {
-		return badInput("the address serves the network %s with the hash %s, and there is %w; "+
-			"compare the hash with one from a source that you trust, and pass it as --hash (PARADOX_HASH)",
-			f.Name, f.Hash(), errTerminal)
+		// A command with the served hash would be pasted without the comparison.
+		return usererr.Remedy(
+			badInput("the address serves the network %s with the hash %s, and there is %w", f.Name, f.Hash(), errTerminal),
+			"compare the hash with one from a source that you trust, and pass it as --hash (PARADOX_HASH)")
 	}
 
 	return a.confirm(ctx, false, func(w io.Writer) {

@@ -157,9 +157,12 @@ func explainPossibleSuccessor(ctx context.Context, c *config.Loaded, err error) 
 	}
 
 	if errors.Is(err, setup.ErrInitialised) {
-		err = fmt.Errorf("%w, for %s; for an unrelated network, take another --home", setup.ErrInitialised, own.Name)
+		err = usererr.Remedy(fmt.Errorf("%w, for %s", setup.ErrInitialised, own.Name),
+			"for an unrelated network, take another --home")
 	}
 
-	return usererr.Remedy(err, "if %s succeeds %s, keep this home: run paradox wallet move in it, "+
-		"even if the wallet has moved, and repeat this command", next.Name, own.Name)
+	move := fmt.Sprintf("if %s succeeds %s, keep this home, and run this even if the wallet has moved",
+		next.Name, own.Name)
+
+	return usererr.Advise(err, usererr.Command(move, "wallet", "move"), usererr.Repeat("then repeat this command"))
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/timetext"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/program"
 )
@@ -147,7 +148,7 @@ func (v vaultDeployCmd) Run(ctx context.Context, a *app) error {
 			err = fmt.Errorf("%w: %s needs %s", err, payer.PublicKey(), enough)
 		}
 		if err != nil {
-			return fmt.Errorf("%w; the same command continues", withTransaction(err))
+			return usererr.Advise(withTransaction(err), usererr.Repeat("the same command continues"))
 		}
 
 		view := map[string]any{"program": d.Program().String(), "code_hash": intent.Hash(program.Hash()).String()}

@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 type walletRequestCmd struct {
@@ -83,8 +84,9 @@ func (t *vaultClient) toRequest(
 // requestable returns an amount, or all, in base units if it can be requested of an entry.
 func requestable(amount string, m intent.Mint, e *vault.Entry) (base uint64, err error) {
 	if e.Requested == vault.ReceiveOnly {
-		return 0, fmt.Errorf("entry %d is receive-only, so all of it is requested; paradox withdraw %s takes it, "+
-			"and paradox wallet receive-only %[2]s --off ends that", e.Number, m.Symbol)
+		return 0, usererr.Advise(fmt.Errorf("entry %d is receive-only, so all of it is requested", e.Number),
+			usererr.Command("take it", "withdraw", m.Symbol),
+			usererr.Command("or end receive-only, and with it the protection", "wallet", "receive-only", m.Symbol, "--off"))
 	}
 
 	base = e.Available
@@ -95,8 +97,8 @@ func requestable(amount string, m intent.Mint, e *vault.Entry) (base uint64, err
 	}
 
 	if base == 0 || base > e.Available {
-		return 0, fmt.Errorf("%w: entry %d holds %s; request at most that, or all",
-			holder.ErrInsufficient, e.Number, formatAmount(e.Available, m))
+		return 0, usererr.Remedy(fmt.Errorf("%w: entry %d holds %s",
+			holder.ErrInsufficient, e.Number, formatAmount(e.Available, m)), "request at most that, or all")
 	}
 	return base, nil
 }

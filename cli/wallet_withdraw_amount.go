@@ -51,7 +51,7 @@ func (c walletWithdrawCmd) requestAndWithdraw(
 			err = usererr.Remedy(err, "%s is already withdrawn, so do not repeat this command", formatAmount(taken, m))
 		}
 
-		return usererr.Remedy(err, "paradox withdraw %s --wait takes what is still requested", m.Symbol)
+		return usererr.Advise(err, usererr.Command("take what is still requested", "withdraw", m.Symbol, "--wait"))
 	}
 
 	return t.printWithdrawn(h, m, taken, paid, e.Number)

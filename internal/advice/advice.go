@@ -9,3 +9,14 @@ const StaysInVault = "What is paid to an entry stays in the vault until its owne
 // CountsForNobody goes with the address of a vault.
 const CountsForNobody = "Tokens that are sent straight to the vault count for nobody, and are lost; " +
 	"use paradox deposit."
+
+// ReceiveOnly returns the reason why a new intent that would debit the entry of a mint is refused. The ledger would let
+// it wait, and pay it out of the entry's next income.
+func ReceiveOnly(symbol string) string {
+	return "the wallet's " + symbol + " entry is receive-only, so it cannot pay"
+}
+
+// Requested returns the cause of a shortfall if an amount of the wallet's balance, or all of it, is requested.
+func Requested(amount string) string {
+	return amount + " of the wallet's balance is requested for withdrawal, and cannot be spent"
+}

@@ -1,4 +1,4 @@
-// Package usererr gives errors a class and a remedy where they arise, so that a program's edge can
+// Package usererr gives errors a class and hints where they arise, so that a program's edge can
 // choose an exit code and print a message without knowing the package that failed.
 //
 //	var ErrLocked = usererr.InUse.Errorf("the directory is in use by another process")
@@ -8,10 +8,7 @@
 // An error type declares its class with an Is method. Test for a class with [errors.Is].
 package usererr
 
-import (
-	"fmt"
-	"strings"
-)
+import "fmt"
 
 // A Class is a kind of failure to which callers react in the same way.
 type Class string
@@ -50,12 +47,3 @@ type marked struct{ kind, err error }
 
 func (e *marked) Error() string   { return e.err.Error() }
 func (e *marked) Unwrap() []error { return []error{e.kind, e.err} }
-
-// Remedy returns err followed by what the user can do about it.
-func Remedy(err error, format string, args ...any) error {
-	separator := "; "
-	if strings.HasSuffix(err.Error(), "?") {
-		separator = " "
-	}
-	return fmt.Errorf("%w%s%s", err, separator, fmt.Sprintf(format, args...))
-}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -122,6 +123,10 @@ type Total struct {
 
 	// missing are the payees that have no entry.
 	missing []intent.Key
+	// requested is the part of the balance that is requested for withdrawal.
+	requested uint64
+	// isBarred reports whether a row would be a new payment from a receive-only entry.
+	isBarred bool
 }
 
 // Wallet returns the address of the wallet that pays.
@@ -268,13 +273,18 @@ func (p *Payout) planMint(ctx context.Context, plan *Plan, m intent.Mint, rows [
 	}
 
 	t := &Total{Mint: m, missing: missing}
+	isReceiveOnly := false
+
 	for _, e := range funds.Entries {
 		if e.Mint == m.Mint {
 			t.Spendable = e.Spendable
+			t.requested = min(e.Requested, e.Balance)
+			isReceiveOnly = e.Requested == vault.ReceiveOnly
 		}
 	}
 	for _, r := range slices.DeleteFunc(rows, func(r *Row) bool { return r.State == Invalid }) {
 		plan.Due = append(plan.Due, r)
+		t.isBarred = t.isBarred || (isReceiveOnly && r.State != Pending)
 		t.Rows, t.Amount, t.Fees = t.Rows+1, t.Amount+r.Amount, t.Fees+r.fee(p.Network)
 		if t.Amount > math.MaxInt64 {
 			return usererr.Input.Errorf("the amounts up to line %d are more %s than a wallet can hold", r.Line, m.Symbol)
@@ -381,10 +391,11 @@ func (plan *Plan) Doubt() error {
 func (plan *Plan) Shortfall() error {
 	var errs []error
 	for _, t := range plan.Totals {
-		if need := t.Amount + t.Fees; need > t.Spendable && !plan.waits {
-			errs = append(errs, fmt.Errorf("the payments need %s, and the wallet can spend %s; deposit %s first",
-				intent.FormatUnits(need, t.Mint), intent.FormatUnits(t.Spendable, t.Mint),
-				intent.FormatUnits(need-t.Spendable, t.Mint)))
+		switch {
+		case t.isBarred:
+			errs = append(errs, usererr.Remedy(errors.New(advice.ReceiveOnly(t.Mint.Symbol)), "pay from another wallet"))
+		case t.Amount+t.Fees > t.Spendable && !plan.waits:
+			errs = append(errs, t.shortfall())
 		}
 	}
 
@@ -393,6 +404,21 @@ func (plan *Plan) Shortfall() error {
 			formatSOL(plan.enough), formatSOL(plan.Lamports)))
 	}
 	return errors.Join(errs...)
+}
+
+// shortfall returns the error of a total that is more than the wallet can spend.
+func (t *Total) shortfall() error {
+	need := t.Amount + t.Fees
+	err := fmt.Errorf("the payments need %s, and the wallet can spend %s",
+		intent.FormatUnits(need, t.Mint), intent.FormatUnits(t.Spendable, t.Mint))
+
+	if t.requested > 0 {
+		err = fmt.Errorf("%w: %s", err, advice.Requested(intent.FormatUnits(t.requested, t.Mint)))
+	}
+
+	missing := intent.FormatUnits(need-t.Spendable, t.Mint)
+
+	return usererr.Advise(err, usererr.Command("deposit "+missing+" first", strings.Fields("deposit "+missing)...))
 }
 
 func formatSOL(lamports uint64) string {

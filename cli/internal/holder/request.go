@@ -9,6 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // An entry has one request. A second one takes the place of the first, and protects nothing until it
@@ -133,7 +134,7 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 				return err
 			}
 			if err := request(r.Request); err != nil {
-				return fmt.Errorf("%w; the earlier request is already withdrawn, so request only the rest", err)
+				return usererr.Remedy(err, "the earlier request is already withdrawn, so request only the rest")
 			}
 			return nil
 

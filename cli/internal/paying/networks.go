@@ -54,8 +54,10 @@ func (out *Outcome) checkUnfinishedInOthers() error {
 
 		for _, e := range list {
 			if (out.order.Reference == "" || e.StopsAll()) && networks.AreEqual(e.Earlier.Intent, i) {
-				return usererr.Input.Errorf("in %s, %v; see paradox history %s, and only if both are meant or that one "+
-					"has ended unpaid, run paradox intent forget %s %[3]s", n, e, n.Flag(), e.Reference)
+				return usererr.Advise(usererr.Input.Errorf("in %s, %v", n, e),
+					usererr.Prose("see paradox history %s", n.Flag()),
+					usererr.Prose("only if both are meant or that one has ended unpaid, run paradox intent forget %s %s",
+						e.Reference, n.Flag()))
 			}
 		}
 	}
