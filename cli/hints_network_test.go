@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -84,7 +85,7 @@ func (w *hintedWallet) awaitRequest(amount uint64) {
 	})
 }
 
-// paidTo returns the number of the wallet's payments to a payee, once none is pending.
+// paidTo returns the whole TUSD by which a payee's balance has grown, once the wallet has nothing pending.
 func (w *hintedWallet) paidTo(payee *hintedWallet, before uint64) uint64 {
 	w.net.awaitQuiet(w.address)
 	return (w.net.balance(payee.address) - before) / 1e6
@@ -132,7 +133,7 @@ func TestThePrintedCommandsOfPayPayAtMostOnce(t *testing.T) {
 		for _, command := range commands {
 			for range 2 {
 				_, answer := payer.types(command...)
-				t.Logf("paradox %q: %s", command, answer)
+				said += answer
 			}
 		}
 
@@ -149,20 +150,21 @@ func TestThePrintedCommandsOfPayPayAtMostOnce(t *testing.T) {
 	payee = newHintedWallet(t, n)
 	follow("no_entry (to)", func() {}, 1, "--memo=it's new")
 
-	for fault, says := range map[string]string{
-		"lose the answer": "may have", "lose the request": "may have", "answer 502": "502",
-		"refuse as pool_full": "pool_full", "refuse as over_budget": "over_budget",
+	for _, c := range []struct{ fault, says, reference string }{
+		{"lose the answer", "may have", ""},
+		{"lose the request", "may have", ""},
+		{"answer 502", "502", ""},
+		{"refuse as pool_full", "pool_full", ""},
+		{"refuse as over_budget", "over_budget", ""},
+		{"answer 502", "this very command is safe", "May's rent"},
 	} {
-		node, heal := faultUntilHealed(n, fault)
-		follow(says, heal, 1, "--node", node, "--timeout=5s", "--memo="+fault)
+		node, heal := faultUntilHealed(n, c.fault)
+		follow(c.says, heal, 1, "--node", node, "--reference="+c.reference, "--memo="+cmp.Or(c.reference, c.fault))
 	}
 
-	node, heal := faultUntilHealed(n, "answer the wait with a page")
-	follow("may still settle", heal, 1, "--node", node, "--wait=settled", "--reference=May's rent", "--memo=rent")
-
 	// The first run has paid unseen, and the second stops at it.
-	node, heal = faultUntilHealed(n, "lose the answer")
-	payer.types(payer.own("pay", "1", "TUSD", payee.address.String(), "-y", "--node", node, "--timeout=5s")...)
+	node, heal := faultUntilHealed(n, "lose the answer")
+	payer.types(payer.own("pay", "1", "TUSD", payee.address.String(), "-y", "--node", node)...)
 	n.awaitQuiet(payer.address)
 	follow("an equal command", heal, 0, "--node", node)
 
@@ -182,7 +184,7 @@ func TestAReceiveOnlyEntrySignsNoNewDebit(t *testing.T) {
 	paid := []string{"pay", "1", "TUSD", other, "--reference=before", "--wait=settled"}
 	w.does(exitOK, "", paid...)
 	w.does(exitOK, "", "intent", "issue", "sword", "--wait=settled")
-	w.does(exitOK, "", "session", "open", other, "1", "TUSD", "--wait=settled")
+	w.does(exitOK, "", "session", "open", other, "1", "TUSD", "--action=pay", "--wait=settled")
 	n.must("intent", "issue", "shield", "--wait=settled", "--yes")
 
 	var ask, own submitResult
