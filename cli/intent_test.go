@@ -415,7 +415,8 @@ func TestAPaymentWithoutAnAnswer(t *testing.T) {
 	pay := []string{"intent", "pay", "1", "USD", intent.Key{10}.String(), "-y"}
 	signed := d.says(0, "pay", append(pay, "--nonce", "9", "--offline")...)
 	d.answer = func(int32) string { panic(http.ErrAbortHandler) }
-	d.says(3, "may have arrived all the same: paradox intent show bafkrei", pay...)
+	d.says(3, "may have arrived all the same\nhint: is a node running there, and is --node its API?\n"+
+		"hint: see what has become of it:\n  paradox intent show bafkrei", pay...)
 	if n := d.taken.Load(); n != 2 { // The client repeats a request once if a reused connection ends.
 		t.Errorf("got %d submissions, want the intent and its repeat", n)
 	}
