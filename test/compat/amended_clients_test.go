@@ -37,7 +37,7 @@ func TestAStrangerDoesNotStopAShopThatHasTheFoundersFile(t *testing.T) {
 
 	a := startAmending(t, checkout(t))
 	a.pay(t, "TUSD", "usual")
-	a.adopt(t, network.Amendment{Version: network.Version})
+	a.adopt(t, network.Amendment{Version: network.Version, FeeBps: new(uint64(30)), Notice: 86_400})
 	a.pay(t, "TUSD", "crafted")
 	a.addMintAndPay(t)
 	a.want(t, foundersFile, inAllLanguages("ok paid paid update update 2 pays"))

@@ -43,3 +43,19 @@ func TestUpgradeOfTheRulesLetsReleasedClientsWorkOrStop(t *testing.T) {
 
 	a.net.stop(t)
 }
+
+func TestUpgradeOfTheFeeLetsReleasedClientsWorkOrStop(t *testing.T) {
+	t.Parallel()
+
+	a := startAmending(t, lastRelease(t))
+
+	a.adopt(t, network.Amendment{FeeBps: new(uint64(30)), Notice: 86_400})
+	a.pay(t, "TUSD", "usual")
+	a.want(t, foundersFile, outcomes{
+		goLanguage: "ok paid unpaid unpaid ok 1 pays",
+		javaScript: "error error error error error 0 banned stops",
+		python:     "ok error unpaid unpaid error 0 pays",
+	})
+
+	a.net.stop(t)
+}

@@ -2,11 +2,9 @@ package paying
 
 import (
 	"context"
-	"errors"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
@@ -47,7 +45,7 @@ func (p *Payer) Refund(ctx context.Context, order RefundOrder) *Outcome {
 		return p.User.Sign(ctx, i, before, "")
 	}
 
-	submit := func() client.Sent {
+	submit := func(bool) client.Sent {
 		box, err := p.open(limited, order.Draft.From, p.HeightTimeout)
 		if err != nil {
 			return client.Sent{Err: err}
@@ -62,31 +60,4 @@ func (p *Payer) Refund(ctx context.Context, order RefundOrder) *Outcome {
 	out.Sent = p.resend(limited, &order.Draft, submit)
 
 	return out
-}
-
-// resend calls submit, and does so again while the user wants a refusal retried.
-func (p *Payer) resend(ctx context.Context, i *intent.Intent, submit func() client.Sent) client.Sent {
-	for last := (client.Sent{}); ; {
-		sent := submit()
-		if last.Code != "" && !last.Resumed { // The earlier call was this command's.
-			sent.Resumed = false
-			sent.Result.Resumed = false
-		}
-
-		if sent.Err != nil && ctx.Err() != nil && last.Code != "" { // The refusal says more than the end of the time.
-			if errors.Is(sent.Err, client.ErrUncertain) {
-				last.Signed = sent.Signed
-				last.Err = ErrRetryUnanswered
-			}
-
-			return last
-		}
-
-		isRetried := sent.Retryable() && p.User.Retries(ctx, i, sent.Result, last.Result)
-		if !isRetried || backoff.Sleep(ctx, ResendPause) != nil {
-			return sent
-		}
-
-		last = sent
-	}
 }

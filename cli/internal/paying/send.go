@@ -142,14 +142,21 @@ func (s *sending) run(ctx context.Context) client.Sent {
 	wish := s.wish(ctx)
 	upkeep := s.upkeep(ctx)
 
+	return s.payer.resend(limited, &s.intent, func(isFirst bool) client.Sent {
+		return s.submit(limited, upkeep, wish, isFirst)
+	})
+}
+
+// resend calls submit, and does so again while the user wants a refusal retried.
+func (p *Payer) resend(ctx context.Context, i *intent.Intent, submit func(isFirst bool) client.Sent) client.Sent {
 	for last := (client.Sent{}); ; {
-		sent := s.submit(limited, upkeep, wish, last.Code == "")
+		sent := submit(last.Code == "")
 		if last.Code != "" && !last.Resumed { // The earlier call was this command's.
 			sent.Resumed = false
 			sent.Result.Resumed = false
 		}
 
-		if sent.Err != nil && limited.Err() != nil && last.Code != "" { // The refusal says more than the end of the time.
+		if sent.Err != nil && ctx.Err() != nil && last.Code != "" { // The refusal says more than the end of the time.
 			if errors.Is(sent.Err, client.ErrUncertain) {
 				last.Signed = sent.Signed
 				last.Err = ErrRetryUnanswered
@@ -158,8 +165,8 @@ func (s *sending) run(ctx context.Context) client.Sent {
 			return last
 		}
 
-		isRetried := sent.Retryable() && s.payer.User.Retries(limited, &s.intent, sent.Result, last.Result)
-		if !isRetried || backoff.Sleep(limited, ResendPause) != nil {
+		isRetried := sent.Retryable() && p.User.Retries(ctx, i, sent.Result, last.Result)
+		if !isRetried || backoff.Sleep(ctx, ResendPause) != nil {
 			return sent
 		}
 
