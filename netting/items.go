@@ -152,8 +152,9 @@ func (e *Engine) resolveItem(item uint32) {
 	}
 }
 
-// possession is rule 1: it walks from the opening owner along the moves in the running and removes those whose seller
-// it did not meet. One walk is enough: what it removes led nowhere that it went.
+// removeUnreachable applies rule 1 of docs/spec/netting.md. It follows an item's remaining moves from its opening
+// owner, and removes those whose seller it does not reach. One pass is enough, because no removed move lies on a path
+// from the owner.
 func (e *Engine) removeUnreachable(item uint32) {
 	it := &e.items[item]
 	var met [maxItemWallets/64 + 1]uint64
@@ -193,8 +194,9 @@ func (e *Engine) removeUnreachable(item uint32) {
 	}
 }
 
-// conflicts is rule 2: sellers that would end with less than nothing lose the tail of their queue, all of them by the
-// numbers of one moment.
+// removeOversold applies rule 2 of docs/spec/netting.md, and reports whether it has removed a move. Each seller that
+// would sell an item more often than it gets it loses the tail of its queue. All tails are chosen before any move is
+// removed, so the order of the sellers does not matter.
 func (e *Engine) removeOversold(item uint32) bool {
 	it := &e.items[item]
 	wallets := e.itemWallet[it.walletFrom : it.walletFrom+it.wallets]

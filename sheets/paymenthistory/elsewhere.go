@@ -14,7 +14,11 @@ import (
 	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 
-// ForeignEqual returns the newest payment that equals a debt, unless this home has made it. Otherwise it returns nil.
+// This file looks for payments that the wallet has made from another home or program, so that `paradox pay` does not
+// repeat one. Such a payment is called foreign. It is either in the node's history, or in heights that the node lacks.
+
+// ForeignEqual returns the newest listed payment that equals a debt. It returns nil if there is none, or if this home
+// has made one of the newest.
 func (f *Facts) ForeignEqual(d paid.Debt) *paid.Payment {
 	var newest []*paid.Payment
 
@@ -35,7 +39,7 @@ func (f *Facts) ForeignEqual(d paid.Debt) *paid.Payment {
 	return slices.MinFunc(newest, func(a, b *paid.Payment) int { return slices.Compare(a.ID[:], b.ID[:]) })
 }
 
-// heightOf returns the height of a payment. One that has none yet is newer than all others.
+// heightOf returns the height of a payment. A pending payment has none yet, and sorts after all others.
 func heightOf(p *paid.Payment) uint64 {
 	if p.State == client.Pending {
 		return ^uint64(0)
@@ -44,8 +48,8 @@ func heightOf(p *paid.Payment) uint64 {
 	return p.Height
 }
 
-// hasMadeOneOf reports whether the journal or the outbox has one of some payments to one payee. Damage only makes
-// one count as foreign.
+// hasMadeOneOf reports whether this home's journal or outbox has any of the listed payments, which must have the same
+// payee. It ignores read errors, because an unread payment counts as foreign, which is the safe answer.
 func (f *Facts) hasMadeOneOf(list []*paid.Payment) bool {
 	made, _ := journal.Read(f.Dir)
 
@@ -69,24 +73,25 @@ func (f *Facts) hasMadeOneOf(list []*paid.Payment) bool {
 	return isFound
 }
 
-// clearanceFile is in the directory of the wallet's outbox. It is apart from the memory, because what a user rules out
-// for a single payment must not clear a payout.
+// clearanceFile stores a clearance in the directory of the wallet's outbox. Payouts keep their own record of checked
+// heights, the memory, because a risk that the user has accepted for one payment must not apply to a whole sheet.
 const clearanceFile = "cleared.json"
 
-// A clearance is how far a home knows that missing heights hide no payment from elsewhere, by signing key.
+// A clearance records, for each signing key, which part of the history needs no further check for foreign payments.
 type clearance struct {
+	// Cleared has the heights that the user has accepted unseen, and the nonces that are accepted or this home's own.
 	Cleared map[intent.Key]extent `json:"cleared,omitempty"`
-	// Doubted is what [Facts.MayHide] has last reported, and [Sources.AcceptGaps] clears.
+	// Doubted is the extent of the last warning of [Facts.MayHide]. [Sources.AcceptGaps] moves it to Cleared.
 	Doubted map[intent.Key]extent `json:"doubted,omitempty"`
 }
 
-// An extent is a height, and the floor of a key's nonces at that height.
+// An extent covers all heights up to Height, and all nonces of one key up to Floor.
 type extent struct {
 	Height uint64 `json:"height"`
 	Floor  uint64 `json:"floor"`
 }
 
-// readClearance reads a clearance. A missing or damaged one clears nothing.
+// readClearance reads the clearance in dir. If the file is missing or damaged, everything is checked again.
 func readClearance(dir string) clearance {
 	var c clearance
 
@@ -98,8 +103,9 @@ func readClearance(dir string) clearance {
 	return c
 }
 
-// MayHide reports whether the result of [Sources.ReadPayee] may lack a payment that a key has signed elsewhere. Each
-// intent uses a nonce, so nothing is hidden if this home has used all of the key's. The caller holds the outbox.
+// MayHide reports whether the history that [Sources.ReadPayee] has read may lack a foreign payment of signer. Every
+// intent uses a nonce, so missing heights hide nothing if this home has signed each nonce that the key has used.
+// MayHide stores that finding in the clearance. The caller must hold the outbox's lock.
 func (f *Facts) MayHide(ctx context.Context, signer intent.Key) (bool, error) {
 	if f.IsBehind || f.isCut || len(f.gaps) == 0 {
 		return f.Incomplete != "", nil
@@ -121,7 +127,7 @@ func (f *Facts) MayHide(ctx context.Context, signer intent.Key) (bool, error) {
 		return false, nil
 	}
 
-	// The height comes first, so that the nonces cover it.
+	// Read the height before the nonces, so that they include every intent up to that height.
 	state, err := f.Node.Wallet(ctx, f.Wallet)
 	if err != nil {
 		return false, err
@@ -145,12 +151,12 @@ func (f *Facts) MayHide(ctx context.Context, signer intent.Key) (bool, error) {
 	return mayHide, writeJSON(filepath.Join(f.Dir, clearanceFile), c)
 }
 
-// hasForeignNonce reports whether a key uses a nonce above a floor for which this home has signed nothing.
+// hasForeignNonce reports whether signer has used a nonce above floor that this home has not signed.
 func (f *Facts) hasForeignNonce(signer intent.Key, w *client.Nonce, floor uint64) bool {
 	own := map[uint64]bool{}
 
 	hasForeign := func() bool {
-		for n := floor + 1; n <= w.Floor; n++ { // It ends at the first nonce that is not in own.
+		for n := floor + 1; n <= w.Floor; n++ { // The loop returns at the first foreign nonce, so own bounds it.
 			if !own[n] {
 				return true
 			}
@@ -159,7 +165,7 @@ func (f *Facts) hasForeignNonce(signer intent.Key, w *client.Nonce, floor uint64
 		return slices.ContainsFunc(usedAboveFloor(w), func(n uint64) bool { return n > floor && !own[n] })
 	}
 
-	if entries, _ := journal.Read(f.Dir); signer == f.Wallet { // Damage only makes a nonce count as foreign.
+	if entries, _ := journal.Read(f.Dir); signer == f.Wallet { // An unread entry safely counts as foreign.
 		for _, e := range entries {
 			own[e.Nonce] = true
 		}
@@ -174,7 +180,8 @@ func (f *Facts) hasForeignNonce(signer intent.Key, w *client.Nonce, floor uint64
 	return hasForeign()
 }
 
-// AcceptGaps stores that the user has ruled out what [Facts.MayHide] has last reported. The caller holds the outbox.
+// AcceptGaps records that the user has paid despite the last warning of [Facts.MayHide], so that the same missing
+// heights cause no second warning. The caller must hold the outbox's lock.
 func (s Sources) AcceptGaps() error {
 	c := readClearance(s.Dir)
 	if len(c.Doubted) == 0 {

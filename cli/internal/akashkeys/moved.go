@@ -14,14 +14,17 @@ import (
 	"github.com/phantom-paradox/paradox/node/keys"
 )
 
-// This file keeps a node that has moved from getting a second lease or a second voter.
+// After a node has moved, its old home still has a backup of its keys, called the copy. This file prevents two
+// mistakes with that home: renting another lease from it, and restoring the copy while the keys run elsewhere, which
+// would make one member vote twice. A copy that must not be restored is marked: its first line begins with MOVED.
 
-// errSecondLease means that a deploy was probably meant for the home to which a node has moved.
+// errSecondLease refuses a deploy in a node's old home. The user has probably forgotten --home for the new one.
 var errSecondLease = usererr.Input.Errorf("the node of this home has moved, and the home has no deployment, so this " +
 	"would rent another lease; pass --home with the home that has deployed the node, or with a new directory if you " +
 	"want another lease")
 
-// BeforeMove marks the home and its copy before the node is retired, because a move that fails may have retired it.
+// BeforeMove records that the home's node has moved, and marks the copies of its keys. It must run before the move
+// starts, because a move can fail after it has stopped the node for good.
 func (k Keeper) BeforeMove() error {
 	if !akash.HasNode(k.Home) {
 		return nil
@@ -35,9 +38,9 @@ func (k Keeper) BeforeMove() error {
 	return filesOf(k.Home, s.DSeq).setMoved(true)
 }
 
-// CheckNewLease refuses to create a deployment from a home whose node has moved. It allows one that waits for keys
-// while the account has no lease, since that continues the move. ownNodeMoved reports whether the node that ran on this
-// machine is retired.
+// CheckNewLease returns an error if a deploy would create a deployment from a home whose node has moved. The exception
+// is a file with --await-keys while the account has no active lease, since that deployment is the target of the move.
+// ownNodeMoved reports whether a node that ran on this machine from this home has moved out.
 func (k Keeper) CheckNewLease(ctx context.Context, file *akash.SDL, ownNodeMoved func() bool) error {
 	if _, err := akash.LoadState(k.Home); !errors.Is(err, akash.ErrNoDeployment) {
 		return err
@@ -65,8 +68,8 @@ func (k Keeper) CheckNewLease(ctx context.Context, file *akash.SDL, ownNodeMoved
 	return nil
 }
 
-// CheckRestore refuses a file that is a marked copy, or another home's copy of a node that still answers.
-// head is the beginning of the file.
+// CheckRestore returns an error if the keys in the backup at path may be in use: the file is marked as moved, or it is
+// the copy of another deployment whose node still answers with these keys. head is the beginning of the file.
 func (k Keeper) CheckRestore(ctx context.Context, path string, head []byte) error {
 	if err := keys.CheckUnmoved(head); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
@@ -91,8 +94,9 @@ func (k Keeper) CheckRestore(ctx context.Context, path string, head []byte) erro
 	return nil
 }
 
-// AfterRestore marks a file that has given its keys to the home's node, if it is the copy of another deployment. Its
-// own home does not learn where the keys run now, so nothing else would keep it from being restored again.
+// AfterRestore marks the backup at path as moved, after its keys have been restored to the deployment dseq. It does so
+// only if the file is the copy of another deployment. The home of that deployment does not know that the keys run
+// again, so only the mark prevents a second restore.
 func (k Keeper) AfterRestore(path, dseq string) error {
 	source := filesOf(filepath.Dir(path), strings.TrimSuffix(strings.TrimPrefix(filepath.Base(path), prefix), keysSuffix))
 	if source.dseq == dseq || source.path(keysSuffix) != filepath.Clean(path) || source.copyOf("") == nil {
