@@ -195,7 +195,7 @@ func TestPagesNameCommands(t *testing.T) {
 	k, err := newParser(&c)
 	must(t, err)
 	var pages []string
-	for _, pattern := range []string{"../docs/*.md", "../docs/runbooks/*.md", "../*.md"} {
+	for _, pattern := range []string{"../docs/*.md", "../docs/reference/*.md", "../docs/runbooks/*.md", "../*.md"} {
 		list, err := filepath.Glob(pattern)
 		must(t, err)
 		pages = append(pages, list...)

@@ -33,6 +33,7 @@ func TestTheClearingGuide(t *testing.T) {
 		"0.12 TUSD  50.12 TUSD", "deposited 50.12 TUSD", "0.12 TUSD  20.12 TUSD", "deposited 20.12 TUSD",
 		"6, of which 6 are settled", "the committee accepted this intent", "withdrew 39.93 TUSD",
 		"280 is discharged, and 110 stays open", "330 TUSD is discharged, and 60 TUSD stays open",
+		",march-1,paid,", ",march-2,paid,",
 	}, nil}.run(t)
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // A node that lacks the latest settled heights marks its histories. What such a page has is believed, and what it lacks
-// proves nothing (docs/history.md).
+// proves nothing (docs/reference/history.md).
 
 // errBehind marks the errors of [notFoundYet].
 var errBehind = errors.New("the node is behind")

@@ -127,7 +127,7 @@ type Chain struct {
 type IPFS struct {
 	Gateways []string `koanf:"gateways" redact:"url" help:"Trustless IPFS gateways to ask, in this order, for blocks that no peer has; every block is checked against its CID." placeholder:"URL"`
 
-	Pinning       []string `koanf:"pinning" redact:"url" help:"Services of the IPFS Pinning Service API that are asked to keep the settled batches, for instance https://api.filebase.io/v1/ipfs; see docs/history.md." placeholder:"URL"` //nolint:lll // A tag cannot be wrapped.
+	Pinning       []string `koanf:"pinning" redact:"url" help:"Services of the IPFS Pinning Service API that are asked to keep the settled batches, for instance https://api.filebase.io/v1/ipfs; see docs/ipfs.md." placeholder:"URL"` //nolint:lll // A tag cannot be wrapped.
 	PinningTokens []string `koanf:"pinning_tokens" kong:"-" redact:"secret" help:"Access tokens of the services of ipfs.pinning, in their order; each may be file:PATH, whose first line is the token."`
 	PinataJWT     string   `koanf:"pinata_jwt" kong:"-" legacy:"PINATA_JWT" redact:"secret" help:"Token of a Pinata account, which adds https://api.pinata.cloud/psa to the services; pinning by CID needs a paid plan there. file:PATH reads the token from a file."` //nolint:lll // A tag cannot be wrapped.
 }

@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	userPage = regexp.MustCompile(`^(README|docs/((build|runbooks|spec)/)?[\w-]+|clients/\w+/README)\.md$`)
+	userPage = regexp.MustCompile(`^(README|docs/((build|reference|runbooks|spec)/)?[\w-]+|clients/\w+/README)\.md$`)
 	// otherPage matches the pages for developers, and the generated ones, whose names other surfaces have.
 	otherPage = regexp.MustCompile(`^docs/(architecture|simulation|upgrade|api|cli|metrics|licences)\.md$`)
 	example   = regexp.MustCompile(`^clients/\w+/examples/.*\.(go|m?js|py)$|example_test\.go$`)

@@ -17,7 +17,6 @@ const followed = {
   'payments.md': (said) => {
     assert.match(said, /wallet#pay:\w+\?amount=2&memo=order\+7/, said);
     assert.match(said, /order 7 is paid by \w+/, said);
-    assert.equal(said.match(/,march-\d,paid,/g)?.length, 2, said);
   },
   'sessions.md': (said) => {
     assert.match(said, /the game may spend 2 TUSD/, said);

@@ -10,7 +10,7 @@ import (
 const earlierRemedy = "Close no other node yet: it may be the last that has these events, which receipts " +
 	"need. Exports and pins do not have them. " +
 	"If no peer has them, start a fresh node with history.archive = true and, in chain.rpc, endpoints that " +
-	"have all history. It reads them from Solana and passes them on; docs/history.md has the steps."
+	"have all history. It reads them from Solana and passes them on; docs/runbooks/degraded.md has the steps."
 
 // earlierChecks shows how far a new node has fetched the vault's earlier events. There is no such check afterwards.
 // The node follows the network without them, but the network loses them with the last node that has them.

@@ -497,7 +497,7 @@ func (hm *Monitor) syncCheck(s *consensus.Status) wire.Check {
 	remedy := "Wait; if it lasts, look at the checks chain and peers."
 	if hm.Settings.History.Archive {
 		remedy += fmt.Sprintf(" An archive skips no height, so it needs a peer or a gateway that keeps height %d; "+
-			"docs/history.md says what to do if there is none.", s.Height+1)
+			"docs/runbooks/not-synced.md says what to do if there is none.", s.Height+1)
 	}
 	return check(name, wire.Degraded, s.Why, remedy)
 }

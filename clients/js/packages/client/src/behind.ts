@@ -1,4 +1,4 @@
-// What a history has is believed even if its node is behind, and what it lacks proves nothing (docs/history.md).
+// What a history has is believed even if its node is behind, and what it lacks proves nothing (docs/reference/history.md).
 import type { Question } from './exchange.js';
 import type { Answer } from './json.js';
 import { problem } from './nodes.js';

@@ -1,4 +1,4 @@
-// A Wallet Standard wallet that behaves as a chosen wallet or device (docs/wallet.md#wallets-and-devices).
+// A Wallet Standard wallet that behaves as a chosen wallet or device (docs/reference/wallet.md).
 // The statuses are those of Ledger's app-solana 1.9.0. The other errors' texts are made up.
 const invalidMessage = 'Ledger device: UNKNOWN_ERROR (0x6a80)';
 const invalidHeader = 'Ledger device: UNKNOWN_ERROR (0x6a81)';
