@@ -205,7 +205,7 @@ func TestAReceiveOnlyEntrySignsNoNewDebit(t *testing.T) {
 		{"pay", "25", "TUSD", other},
 		{"pay", "1", "TUSD", other, "--nonce=30"},
 		{"intent", "buy", ask.ID.String()},
-		{"intent", "ask", "TUSD", "1", "TUSD", "--quantity=1"},
+		{"intent", "ask", "TUSD", "1", "GEM", "--quantity=1"},
 		{"bid", "place", other + "/shield", "1", "TUSD"},
 		{"payout", n.sheet("wages.csv", other+",3,wage")},
 	} {

@@ -10,11 +10,13 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // printedCommands returns the arguments of each command in an error, as a shell reads them.
 func printedCommands(t *testing.T, said string) (commands [][]string) {
 	t.Helper()
+	needs.Unix(t)
 
 	for line := range strings.Lines(said) {
 		words, isCommand := strings.CutPrefix(line, "  paradox ")
@@ -99,7 +101,8 @@ func TestASessionKeyIsNotToldToDeposit(t *testing.T) {
 	_, _, said := d.run("pay", "1", "USD", intent.Key{10}.String(), "--yes", "--from", intent.Key{7}.String(),
 		"--network", filepath.Join(d.home, "net.json"), "--node", d.node.URL, "--key", d.key)
 
-	if got := printedCommands(t, said); len(got) != 1 || got[0][0] != "pay" || !strings.Contains(said, "wallet's own key") {
+	got := printedCommands(t, said)
+	if len(got) != 1 || got[0][0] != "pay" || !strings.Contains(said, "wallet's own key") {
 		t.Errorf("got %q, want the deposit in prose, and only the repeat as a command", said)
 	}
 }
