@@ -65,6 +65,7 @@ func (c *Client) followOnce(
 		}
 
 		s.complete(known)
+		flattenReasons(s.Pending, s.Dropped)
 		if !s.mayHaveMoved() {
 			s = offer.underName(s)
 		} else if s, bad = c.offerStatus(ctx, offer, ""); bad != nil {
