@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/cli/internal/cmdline"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -101,5 +102,21 @@ func TestASessionKeyIsNotToldToDeposit(t *testing.T) {
 
 	if got := printedCommands(t, said); len(got) != 1 || got[0][0] != "pay" || !strings.Contains(said, "wallet's own key") {
 		t.Errorf("got %q, want the deposit in prose, and only the repeat as a command", said)
+	}
+}
+
+func TestAnInheritedNetworkHasNoAccessKey(t *testing.T) {
+	parse := func(args ...string) cmdline.Line {
+		flags, err := flagsOf(args)
+		must(t, err)
+
+		return cmdline.Parse(args, flags)
+	}
+
+	failed := parse("pay", "1", "USD", "ann", "--network", "https://node.example/hunter2")
+
+	got, isCut := parse("network", "update").Inheriting(failed).Format("linux")
+	if strings.Contains(got, "hunter2") || !isCut {
+		t.Errorf("got %q, want the address without its path", got)
 	}
 }

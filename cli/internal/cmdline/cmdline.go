@@ -153,7 +153,8 @@ func (l Line) Format(system platform.System) (command string, isCut bool) {
 
 // withoutAccessKeys returns a flag's value with only the hosts of its addresses.
 func withoutAccessKeys(flag *kong.Flag, value string) string {
-	if !strings.Contains(flag.PlaceHolder, "URL") {
+	// A command whose --network is a file can inherit an address.
+	if !strings.Contains(flag.PlaceHolder, "URL") && flag.Name != "network" {
 		return value
 	}
 
