@@ -28,6 +28,8 @@ func TestAnUnknownLetterStopsAListUnlessItsColumnIsIgnored(t *testing.T) {
 			header + "currency\nAnna,Ben,100,k?\n":                         "line 2",
 			header + "note\nAnna,Ben,100,\n# pay?\n":                       "line 3",
 			header + "note\nAnna,Ben,100,\n,,100,Total g?n?ral\n":          "line 3",
+			header + "note\nAnna,Ben,100,\n-,-,,Betr?ge in Cent\n":         "line 3",
+			header + "note\nAnna,Ben,100,\nAnna,-,100,Total g?n?ral\n":     "line 3",
 			header + "note\nAnna,Ben,100,\n" + header + "r?f\nBen,Cy,1,\n": "line 3",
 		} {
 			text = strings.ReplaceAll(text, "?", letter)

@@ -162,7 +162,7 @@ func (r *Reader) Next() (Item, error) {
 // needsLetters reports whether a cell of the latest row is checked. In a row that lacks a party, any cell can be the
 // label of a total or a heading.
 func (r *Reader) needsLetters(k int) bool {
-	lacksParty := slices.ContainsFunc(r.parties, func(i int) bool { return r.cell(r.Index(i)) == "" })
+	lacksParty := slices.ContainsFunc(r.parties, func(i int) bool { return isBlank(r.cell(r.Index(i))) })
 
 	return lacksParty || k >= len(r.uses) || r.uses[k] != unused
 }
