@@ -53,9 +53,10 @@ func (t *Table) CheckLetters(counts func(k int) bool) error {
 func (t *Table) needsLetters(k int) bool {
 	cell := t.rows.cells[k]
 
-	// In East Asian code pages, a bar can be the second byte of a letter.
-	last, size := utf8.DecodeLastRuneInString(cell)
-	mayBeCut := t.rows.separator == '|' && k+1 < len(t.rows.cells) && last == utf8.RuneError && size == 1
+	// In East Asian code pages, a bar can be the second byte of a letter. The first can pass for the end of a letter
+	// of UTF-8, or have become U+FFFD.
+	last, _ := utf8.DecodeLastRuneInString(cell)
+	mayBeCut := t.rows.separator == '|' && k+1 < len(t.rows.cells) && last >= utf8.RuneSelf
 	mayBeSign := utf8.RuneCountInString(cell) == 1
 
 	switch {

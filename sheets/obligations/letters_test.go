@@ -52,7 +52,18 @@ func TestABarAfterAnUnknownByteMayBelongToItsLetter(t *testing.T) {
 		t.Error("got a debt after a byte that may begin a letter of Shift-JIS, want an error")
 	}
 
-	if _, err := ReadObligations(strings.NewReader(header+"\xe9té|Anna|Ben|100\n"), false, nil); err != nil {
+	if _, err := ReadObligations(strings.NewReader(header+"\xe9tat|Anna|Ben|100\n"), false, nil); err != nil {
 		t.Errorf("got %v, want a debt", err)
+	}
+}
+
+func TestABarInALetterShiftsNoAmount(t *testing.T) {
+	// The first note is 社ポ in Shift-JIS, whose two middle bytes are a letter of UTF-8.
+	for _, note := range []string{"\x8e\xd0\x83|", "a\ufffd|"} {
+		text := "debtor|creditor|note|room|amount|remark\nAnna|Ben|" + note + "|3|100|\n"
+
+		if f, err := ReadObligations(strings.NewReader(text), false, nil); err == nil {
+			t.Errorf("%q: got a debt of %v, want an error", text, f.Net())
+		}
 	}
 }
