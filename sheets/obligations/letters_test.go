@@ -28,6 +28,8 @@ func TestAnUnknownLetterStopsAListUnlessItsColumnIsIgnored(t *testing.T) {
 			header + "currency\nAnna,Ben,100,k?\n":                         "line 2",
 			header + "note\nAnna,Ben,100,\n# pay?\n":                       "line 3",
 			header + "note\nAnna,Ben,100,\n,,100,Total g?n?ral\n":          "line 3",
+			header + "note\nAnna,Ben,100,\n-,-,,Betr?ge in Cent\n":         "line 3",
+			header + "note\nAnna,Ben,100,\nAnna,-,100,Total g?n?ral\n":     "line 3",
 			header + "note\nAnna,Ben,100,\n" + header + "r?f\nBen,Cy,1,\n": "line 3",
 		} {
 			text = strings.ReplaceAll(text, "?", letter)
@@ -50,7 +52,18 @@ func TestABarAfterAnUnknownByteMayBelongToItsLetter(t *testing.T) {
 		t.Error("got a debt after a byte that may begin a letter of Shift-JIS, want an error")
 	}
 
-	if _, err := ReadObligations(strings.NewReader(header+"\xe9té|Anna|Ben|100\n"), false, nil); err != nil {
+	if _, err := ReadObligations(strings.NewReader(header+"\xe9tat|Anna|Ben|100\n"), false, nil); err != nil {
 		t.Errorf("got %v, want a debt", err)
+	}
+}
+
+func TestABarInALetterShiftsNoAmount(t *testing.T) {
+	// The first note is 社ポ in Shift-JIS, whose two middle bytes are a letter of UTF-8.
+	for _, note := range []string{"\x8e\xd0\x83|", "a\ufffd|"} {
+		text := "debtor|creditor|note|room|amount|remark\nAnna|Ben|" + note + "|3|100|\n"
+
+		if f, err := ReadObligations(strings.NewReader(text), false, nil); err == nil {
+			t.Errorf("%q: got a debt of %v, want an error", text, f.Net())
+		}
 	}
 }
