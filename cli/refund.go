@@ -72,7 +72,7 @@ func (r refundCmd) Run(ctx context.Context, a *app) error {
 	case errors.Is(out.Err, paying.ErrReadOnly):
 		return usererr.Remedy(out.Err, "name a lasting directory with --home")
 	case is[*client.IncompleteError](out.Err):
-		return fmt.Errorf("%w\n--node URL asks another node", out.Err)
+		return usererr.Remedy(out.Err, "ask another node with --node URL")
 	}
 
 	out.Err = explainUnproven(out.Err)
