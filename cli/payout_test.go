@@ -83,7 +83,7 @@ func (n *payingNetwork) testObstacles(t *testing.T) {
 	}, "payout", file, "--dry-run")
 	n.says(t, 2, []string{"--skip-problems"}, "payout", file, "--yes")
 
-	n.says(t, 1, []string{"the wallet can spend 1000 TUSD; deposit"},
+	n.says(t, 1, []string{"the wallet can spend 1000 TUSD\nhint: deposit"},
 		"payout", n.sheet("much.csv", good.String()+",1000.000001,much"), "--yes")
 	n.says(t, 2, []string{"pass --yes"}, "payout", file, "--skip-problems")
 	n.says(t, 2, []string{"is the file that is paid"}, "payout", file, "--skip-problems", "--yes", "--result", file)

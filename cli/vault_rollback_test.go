@@ -83,7 +83,8 @@ func TestAnyKeyClearsTheWayOutOfALargeVault(t *testing.T) {
 	c.good(c.net.Advance(3600))
 
 	c.wallet(1, "paradox vault rollback", "withdraw", "TUSD", "--for", c.me.String())
-	c.wallet(1, "that hardware wallets sign; paradox vault rollback", "withdraw", "TUSD", d.flag, "-y")
+	c.wallet(1, "that hardware wallets sign", "withdraw", "TUSD", d.flag, "-y")
+	c.wallet(1, "\nhint: paradox vault rollback --key FILE", "withdraw", "TUSD", d.flag, "-y")
 	c.expect(0, "transaction ", rollback...)
 	c.expect(0, `{"height":0,"transactions":[]}`, append(rollback, "--json")...)
 	c.wallet(0, "withdrew 5 TUSD", "withdraw", "TUSD", d.flag, "-y")
