@@ -60,7 +60,7 @@ type Outcome struct {
 	Owners   []Owner
 	Volumes  []Volume
 	Legs     int // transfers that the moves make
-	Payments int `cbor:",omitempty"` // Payments counts the pays and buys. It is zero in records of 0.11.0 and before.
+	Payments int // Payments counts the pays and buys. It is zero in records of 0.11.0 and before.
 }
 
 // leaves returns the data of the outcome tree's leaves, in order: accepted ids, deltas, owners.

@@ -53,8 +53,8 @@ func TestRunExplains(t *testing.T) {
 			t.Errorf("got %s, want %q in it", errs, want)
 		}
 	}
-	if b, err := os.ReadFile(svg); err != nil || !bytes.Contains(b, []byte("50.0 %")) {
-		t.Errorf("got picture %.200s, %v, want 50.0 %% in it", b, err)
+	if b, err := os.ReadFile(svg); err != nil || !bytes.Contains(b, []byte("(50 %)")) {
+		t.Errorf("got picture %.200s, %v, want 50 %% in it", b, err)
 	}
 }
 

@@ -13,7 +13,7 @@ func permissionMutants() []trial {
 			"stampOf(i), Revoked: ev.began()", "stampOf(i), Revoked: 0"),
 		weaken("cutoff-ends-other-mint", "ledger/cutoff.go",
 			"changes.add(s, Cutoff{Ended:", "changes.add(key, Cutoff{Ended:"),
-		weaken("cutoff-spares-used-up", "ledger/cutoff.go", "left[s] == 0 {", "false {"),
+		weaken("cutoff-spares-used-up", "ledger/cutoff.go", "left[s] == 0 &&", "false &&"),
 		weaken("bid-outlives-revoke", "ledger/bids.go",
 			"placed <= ended.BidsUntil()", "placed <= ended.BidsUntil() && placed > revoked.BidsUntil()"),
 		weaken("bid-outlives-expiry", "ledger/execute.go", "Revoked: s.Expires", "Revoked: 0"),

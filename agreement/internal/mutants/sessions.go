@@ -8,7 +8,7 @@ const (
 // weakerSessions weaken the rules of prompt sessions in docs/spec/slices.md.
 func weakerSessions() []windowMutant {
 	const (
-		opened  = "out[at] = append(out[at], sessionOf(i))"
+		opened  = "out[at] = append(out[at], SessionOf(i))"
 		pending = "if !ok || (i.Kind == intent.Revoke && len(g.pool.PendingSessions(i.From, key)) > 0) {"
 		refused = "if i.Kind == intent.Revoke && key != i.From {\nreturn g.Opening.AdmitCheap(i)\n}\nif !ok {"
 	)
