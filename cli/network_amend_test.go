@@ -173,7 +173,8 @@ func TestAFeeCanReturnToARateAndARaiseGetsANotice(t *testing.T) {
 
 	s := newShell(t)
 	n := newAmendingNode(t, s)
-	n.adopt(t, network.Amendment{FeeBps: new(uint64(0))}, network.Amendment{FeeBps: new(uint64(20)), Notice: 604_800})
+	raise := network.Amendment{FeeBps: new(uint64(20)), Notice: 604_800}
+	n.adopt(t, raise, network.Amendment{FeeBps: new(uint64(0))}, raise)
 
 	s.expect(0, "fee_bps from 20 to 0\n", n.line("network amend --fee-bps 0 --dry-run")...)
 	s.expect(0, "fee_bps from 20 to 30\n  notice 7 days", n.line("network amend --fee-bps 30 --dry-run")...)
@@ -181,7 +182,7 @@ func TestAFeeCanReturnToARateAndARaiseGetsANotice(t *testing.T) {
 	s.expect(0, "do not see standing sessions", n.line("network amend --network-version 4 --dry-run")...)
 
 	for flags, want := range map[string]string{
-		"--fee-bps 20":             "adopted this amendment already, in height 20",
+		"--fee-bps 20":             "adopted this amendment already, in height 30",
 		"--fee-bps 101":            "sets at most 100",
 		"--fee-bps 30 --notice 1m": "a higher fee needs",
 		"--fee-bps 5 --notice 48h": "the fee does not rise",

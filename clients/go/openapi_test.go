@@ -178,12 +178,15 @@ func (c comparison) value(at string, typ reflect.Type, quoted bool, s *schema) {
 	case typ.Kind() == reflect.Slice && s.Items != nil:
 		c.value(at+"[]", typ.Elem(), false, s.Items)
 	case typ.Kind() == reflect.Struct && typ.Name() == "" && s.Properties != nil:
-		for i := range typ.NumField() { // an anonymous struct holds the part that the client reads
-			name, options, _ := strings.Cut(typ.Field(i).Tag.Get("json"), ",")
+		for _, field := range reflect.VisibleFields(typ) { // an anonymous struct holds the part that the client reads
+			if field.Anonymous {
+				continue
+			}
+			name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
 			if p := s.Properties[name]; p == nil {
 				c.t.Errorf("%s.%s: the client has the field, want a property of that name in the document", at, name)
 			} else {
-				c.value(at+"."+name, typ.Field(i).Type, strings.Contains(options, "string"), p)
+				c.value(at+"."+name, field.Type, strings.Contains(options, "string"), p)
 			}
 		}
 	}
