@@ -14,6 +14,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
+	"github.com/phantom-paradox/paradox/node/committee/rulechange"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -179,7 +180,6 @@ func TestAFeeCanReturnToARateAndARaiseGetsANotice(t *testing.T) {
 	s.expect(0, "fee_bps from 20 to 0\n", n.line("network amend --fee-bps 0 --dry-run")...)
 	s.expect(0, "fee_bps from 20 to 30\n  notice 7 days", n.line("network amend --fee-bps 30 --dry-run")...)
 	s.expect(0, "amend --fee-bps=30 --notice=172800s\n", n.line("network amend --fee-bps 30 --notice 48h")...)
-	s.expect(0, "do not see standing sessions", n.line("network amend --network-version 4 --dry-run")...)
 
 	for flags, want := range map[string]string{
 		"--fee-bps 20":             "adopted this amendment already, in height 30",
@@ -188,6 +188,18 @@ func TestAFeeCanReturnToARateAndARaiseGetsANotice(t *testing.T) {
 		"--fee-bps 5 --notice 48h": "the fee does not rise",
 	} {
 		s.expect(2, want, n.line("network amend "+flags)...)
+	}
+}
+
+func TestAnAmendmentToVersion4SaysWhatReleasedClientsMiss(t *testing.T) {
+	for version, want := range map[int]bool{3: false, 4: true} {
+		var out strings.Builder
+
+		printUpgrades(&out, rulechange.Rows(nil, &network.Amendment{Version: version}))
+
+		if got := strings.Contains(out.String(), "do not see standing sessions"); got != want {
+			t.Errorf("version %d: got %q, want a word of standing sessions: %t", version, &out, want)
+		}
 	}
 }
 

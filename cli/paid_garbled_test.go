@@ -56,7 +56,7 @@ const garbledDoubt = "a file that was not UTF-8 may have given it another name"
 
 func (n *payingNetwork) testGarbledSheet(t *testing.T) {
 	for word, page := range map[string]encoding.Encoding{
-		"請求": japanese.ShiftJIS, "发票": simplifiedchinese.GBK, "Счет": charmap.Windows1251,
+		"家賃": japanese.ShiftJIS, "发票": simplifiedchinese.GBK, "Счет": charmap.Windows1251,
 	} {
 		to := payeeOf(word)
 		first := fmt.Sprintf("to,amount,mint,reference,memo\n%s,1,TUSD,%s-1,thanks\n", to, word)
@@ -89,15 +89,15 @@ func (n *payingNetwork) testGarbledRound(t *testing.T) {
 	for k, title := range []string{"reference", "Invoice No"} {
 		to := payeeOf("garbled " + title)
 		other := payeeOf("nameless " + title)
-		rows := fmt.Sprintf("debtor,creditor,amount,%s\n%s,%s,4,松田-1\n%[2]s,%[4]s,4,\n", title, n.treasury, to, other)
+		rows := fmt.Sprintf("debtor,creditor,amount,%s\n%s,%s,4,運賃-1\n%[2]s,%[4]s,4,\n", title, n.treasury, to, other)
 
 		old := n.write(fmt.Sprint("old", k, ".csv"), "%s", n.misread(japanese.ShiftJIS, rows))
 		n.must(planOf(old, "--allow-doubtful", "--funds", n.write("funds.csv", "party,amount\n%s,6", n.treasury))...)
 		n.must("payout", sheetOf(old, n.treasury), "--yes")
 
 		list := n.write(fmt.Sprint("saved", k, ".csv"), "%s", rows)
-		n.says(t, 2, []string{"松田-1"}, planOf(list)...)
-		n.says(t, 2, []string{"松田-1"}, planOf(list, "--yes")...)
+		n.says(t, 2, []string{"運賃-1"}, planOf(list)...)
+		n.says(t, 2, []string{"運賃-1"}, planOf(list, "--yes")...)
 		n.says(t, 0, []string{"gross    2 TUSD", "under garbled names"}, planOf(list, "--yes", "--allow-doubtful")...)
 
 		n.must("payout", sheetOf(list, n.treasury), "--yes")
@@ -107,7 +107,7 @@ func (n *payingNetwork) testGarbledRound(t *testing.T) {
 }
 
 func (n *payingNetwork) testGarbledSheetComesLate(t *testing.T) {
-	for word, page := range map[string]encoding.Encoding{"松田": japanese.ShiftJIS, "Łódź": charmap.Windows1250} {
+	for word, page := range map[string]encoding.Encoding{"運賃": japanese.ShiftJIS, "Łódź": charmap.Windows1250} {
 		to := payeeOf("late " + word)
 		rows := fmt.Sprintf("debtor,creditor,amount,reference\n%s,%s,3,%s-7\n", n.treasury, to, word)
 
@@ -132,7 +132,13 @@ func (n *payingNetwork) testGarbledParties(t *testing.T) {
 	const rows = "to,amount,mint,reference,memo\nK.K. 西田,1,TUSD,家賃-9,rent\n"
 
 	n.must("contacts", "add", n.misread(japanese.ShiftJIS, "K.K. 松田"), payeeOf("Matsuda").String())
-	n.must("payout", n.write("party.csv", "%s", n.misread(japanese.ShiftJIS, rows)), "--yes")
+
+	// Both names were misread alike, so the row went to the contact.
+	old := n.misread(japanese.ShiftJIS, rows)
+	n.says(t, 2, []string{"a letter was lost"}, "payout", n.write("party.csv", "%s", old), "--yes")
+
+	old = strings.Replace(old, n.misread(japanese.ShiftJIS, "K.K. 西田"), payeeOf("Matsuda").String(), 1)
+	n.must("payout", n.write("party.csv", "%s", old), "--yes")
 
 	sheet := n.write("party.csv", rows)
 	n.says(t, 2, []string{"is not a valid address"}, "payout", sheet, "--yes")
