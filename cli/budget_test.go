@@ -83,7 +83,8 @@ func (n *payingNetwork) testBudget(t *testing.T) {
 	n.says(t, 1, []string{"session_exists"}, agent.opens("5")...)
 	n.says(t, 1, []string{"the period of the key's budget is day"}, agent.sets("1", "--per=week")...)
 
-	if _, said := n.outputs("wallet", "delegate", agent.address, "5", "TUSD"); !strings.Contains(said, "can then pay anyone") {
+	_, said := n.outputs("wallet", "delegate", agent.address, "5", "TUSD")
+	if !strings.Contains(said, "can then pay anyone") {
 		t.Errorf("got %q, want a warning that the delegation ends the budget", said)
 	}
 
@@ -165,7 +166,8 @@ func (n *payingNetwork) testRenewedBudget(t *testing.T) {
 
 	// The first period is nearly over.
 	terms := client.Budget{
-		Wallet: key.treasury, Key: address, Mint: n.file.Mints[0].Mint, Limit: 1_500_000, Period: intent.Minute, AnyPayee: true,
+		Wallet: key.treasury, Key: address, Mint: n.file.Mints[0].Mint, Limit: 1_500_000,
+		Period: intent.Minute, AnyPayee: true,
 	}
 	opening, err := terms.Draft(n.file, time.Now().Add(-50*time.Second), nil)
 	n.good(err)

@@ -65,7 +65,8 @@ func (f raisedFee) testUnnamedPayment(t *testing.T) {
 	reference := regexp.MustCompile(`auto-\w+`).FindString(said)
 
 	f.says(t, 2, []string{"an equal command", reference}, f.updated(pay...)...)
-	f.says(t, 0, []string{"continues an earlier call"}, f.updated(append(pay, "--reference", reference, "--wait=settled")...)...)
+	f.says(t, 0, []string{"continues an earlier call"},
+		f.updated(append(pay, "--reference", reference, "--wait=settled")...)...)
 	f.wantBalance(payer.treasury, 20e6-1_001_000)
 }
 
@@ -129,7 +130,8 @@ func (f raisedFee) testRound(t *testing.T) {
 	<-waiting.done
 
 	sheet := filepath.Join(f.dir, "round", a.address.String()+".csv")
-	f.says(t, 0, []string{"0.01 TUSD"}, f.updated("payout", sheet, "--key", a.key, "--dry-run", "--wait-for-funds", "--deadline=20m")...)
+	f.says(t, 0, []string{"0.01 TUSD"},
+		f.updated("payout", sheet, "--key", a.key, "--dry-run", "--wait-for-funds", "--deadline=20m")...)
 
 	for _, p := range f.round(f.updated("status")...).Parties {
 		if p.Deposit != 0 {

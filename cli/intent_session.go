@@ -22,7 +22,7 @@ type sessionOpenCmd struct {
 	Whose     string   `arg:"" name:"session-key" help:"The address of the key that may spend."`
 	Volume    string   `arg:"" help:"The spending limit, fees included, in the mint's own unit."`
 	Mint      string   `arg:"" help:"The mint's symbol or key."`
-	Action    []string `required:"" help:"Allow pay or buy; repeat for both. The key can always cancel." placeholder:"ACTION"`
+	Action    []string `required:"" help:"Allow pay or buy; repeat for both. Cancel is implied." placeholder:"ACTION"`
 	signFlags `embed:""`
 }
 

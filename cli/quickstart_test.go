@@ -46,7 +46,10 @@ type page struct {
 func TestTheWalletsQuickStart(t *testing.T) {
 	t.Parallel()
 
-	page{"wallet.md", "demo/you", nil, 12, []string{"5.998 TUSD left of 8 TUSD each day", "closing     48.4985 TUSD", "deposited 50 TUSD", "is settled", "memo: rent for May", "signer: ", "withdrew ", "settled in height 1"}, nil}.run(t)
+	page{"wallet.md", "demo/you", nil, 12, []string{
+		"5.998 TUSD left of 8 TUSD each day", "closing     48.4985 TUSD", "deposited 50 TUSD", "is settled",
+		"memo: rent for May", "signer: ", "withdrew ", "settled in height 1",
+	}, nil}.run(t)
 }
 
 // TestTheOperatorsQuickStart joins a test network by the address and hash that it prints.

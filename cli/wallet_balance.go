@@ -19,7 +19,7 @@ import (
 
 type walletBalanceCmd struct {
 	Address    string `arg:"" optional:"" help:"The wallet's address; default: your own."`
-	Node       string `help:"A node to ask for a successor and a raised fee; peers asks them for the balance." placeholder:"URL"`
+	Node       string `help:"A node to ask for a successor and the fee; peers also gives the balance." placeholder:"URL"`
 	vaultFlags `embed:""`
 	keyFlags   `embed:""`
 }

@@ -26,7 +26,7 @@ type walletDelegateCmd struct {
 	Whose            string          `arg:"" name:"session-key" help:"The address of the key that may spend."`
 	Volume           string          `arg:"" help:"The spending limit in the mint's unit, fees included; 0 revokes."`
 	Mint             string          `arg:"" help:"The mint's symbol or key."`
-	Action           []intent.Action `enum:"pay,buy,cancel" default:"pay" help:"What it may do: pay or buy, once for each. It can always cancel." placeholder:"ACTION"`
+	Action           []intent.Action `enum:"pay,buy,cancel" default:"pay" help:"What it may do: pay or buy, once for each. It can always cancel." placeholder:"ACTION"` //nolint:lll // A tag cannot be split.
 	Life             time.Duration   `default:"720h" help:"How long the permission lasts."`
 	For              string          `help:"An address of a program, such as a multisig: print the instruction for that program's own tools, and send nothing." placeholder:"ADDRESS"`
 	Node             string          `help:"A node to ask whether the key has a budget." placeholder:"URL"`
@@ -36,7 +36,8 @@ type walletDelegateCmd struct {
 func (walletDelegateCmd) Help() string {
 	return `It does what paradox session open does, by a transaction with the vault instead of a signed text. So a wallet that is an address of a program
 and cannot sign a text (a multisig, a passkey wallet, a treasury) can let a key pay for it. The key signs for the wallet as with a session:
-paradox pay … --from WALLET --key FILE. It replaces what the key was permitted before in this mint, also a budget with its payees.`
+paradox pay … --from WALLET --key FILE. It replaces what the key was permitted before in this mint, also a budget
+with its payees.`
 }
 
 func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {

@@ -56,12 +56,14 @@ func TestABudgetEndsWithAWholePeriod(t *testing.T) {
 		replaced *StandingSession
 		want     int64
 	}{
-		"months":               {period: intent.Month, want: date(2028, 1, 31)},
-		"weeks":                {period: intent.Week, want: date(2028, 1, 30)},
-		"a total":              {want: date(2028, 2, 1)},
-		"a given life":         {period: intent.Month, life: 48 * time.Hour, want: date(2027, 2, 2)},
-		"a very short life":    {life: time.Minute, want: now + 60},
-		"a replacement":        {period: intent.Month, replaced: &StandingSession{Start: date(2026, 5, 9)}, want: date(2028, 1, 9)},
+		"months":            {period: intent.Month, want: date(2028, 1, 31)},
+		"weeks":             {period: intent.Week, want: date(2028, 1, 30)},
+		"a total":           {want: date(2028, 2, 1)},
+		"a given life":      {period: intent.Month, life: 48 * time.Hour, want: date(2027, 2, 2)},
+		"a very short life": {life: time.Minute, want: now + 60},
+		"a replacement": {
+			period: intent.Month, replaced: &StandingSession{Start: date(2026, 5, 9)}, want: date(2028, 1, 9),
+		},
 		"a start that is lied": {period: intent.Month, replaced: &StandingSession{Start: 1 << 60}, want: date(2028, 1, 31)},
 	} {
 		b := p.budget()
@@ -161,8 +163,9 @@ func TestNoOpeningRevokesOrReplacesABudget(t *testing.T) {
 	p := newPayer(t)
 	wallet := &Wallet{StandingSessions: []StandingSession{p.spentBudget(intent.Key{7}, p.net.Mints[0].Mint)}}
 
-	if got := p.list(wallet).Send(t.Context(), p.approval(intent.Key{7})); got.Code != intent.SessionExists || len(p.known) > 0 {
-		t.Errorf("for the budget's own key: got %+v, want a refusal without a submission", got)
+	refused := p.list(wallet).Send(t.Context(), p.approval(intent.Key{7}))
+	if refused.Code != intent.SessionExists || len(p.known) > 0 {
+		t.Errorf("for the budget's own key: got %+v, want a refusal without a submission", refused)
 	}
 }
 

@@ -275,7 +275,8 @@ func TestAShopWithAnOldFileFindsAPaymentAtANewFee(t *testing.T) {
 		t.Errorf("got %v, want the payment", err)
 	}
 
-	if got, err := p.box.node.ProvenIntent(t.Context(), founders, idOf(p.net, &paid.Intent)); err != nil || got.State != Settled {
+	id := idOf(p.net, &paid.Intent)
+	if got, err := p.box.node.ProvenIntent(t.Context(), founders, id); err != nil || got.State != Settled {
 		t.Errorf("got %+v, %v, want it settled", got, err)
 	}
 }

@@ -1,6 +1,7 @@
 package obligations
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -34,11 +35,12 @@ func TestAnUnknownLetterStopsAListUnlessItsColumnIsIgnored(t *testing.T) {
 		} {
 			text = strings.ReplaceAll(text, "?", letter)
 			f, err := ReadObligations(strings.NewReader(text), false, nil)
+			said := fmt.Sprint(err)
 
 			switch {
 			case wantLine == "" && (err != nil || f.Net() != netting.FromUint64(100)):
 				t.Errorf("%q: got %v, want a debt of 100", text, err)
-			case wantLine != "" && (err == nil || !strings.Contains(err.Error(), wantLine) || !strings.Contains(err.Error(), cause)):
+			case wantLine != "" && (!strings.Contains(said, wantLine) || !strings.Contains(said, cause)):
 				t.Errorf("%q: got %v, want %s with %q", text, err, wantLine, cause)
 			}
 		}

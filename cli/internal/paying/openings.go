@@ -58,8 +58,8 @@ func (s *sending) submitOpening(ctx context.Context, box *client.Outbox, wish cl
 	wish.Corrects = true
 	sent := box.SubmitAll(ctx, n, []client.Wish{wish})[0]
 
-	// The outbox gives a correction no new nonce. A replacement needs none of the earlier opening, since it adds nothing to
-	// what the key may spend.
+	// The outbox gives a correction no new nonce. A replacement needs none of the earlier opening, since it adds
+	// nothing to what the key may spend.
 	if !isEqual && (sent.Lost || (s.intent.Replaces != 0 && hasSettledOther(sent))) {
 		if err := box.Forget(wish.Reference); err != nil {
 			return client.Sent{Err: err}

@@ -192,8 +192,8 @@ func inUnits(text string, decimals uint8) string {
 	return whole
 }
 
-// leaf returns the handler of one kind of page. What is not there has a page too. The handler serves many requests at once, so it
-// changes nothing that it shares with them.
+// leaf returns the handler of one kind of page. What is not there has a page too. The handler serves many
+// requests at once, so it changes nothing that it shares with them.
 func (s *Site) leaf(name string, fill func(ctx context.Context, r *http.Request, l *leaf) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), pageTime)
@@ -286,7 +286,9 @@ func (s *Site) statementPage(ctx context.Context, r *http.Request, l *leaf) erro
 		wire.Page{Limit: pageIntents, After: cursor(r)}); err != nil {
 		return err
 	}
-	l.Title, l.Raw, l.Next = fmt.Sprintf("Statement of height %d", height), fmt.Sprintf("/api/rounds/%d/wallets/%s", height, key), l.Statement.Next
+	l.Title = fmt.Sprintf("Statement of height %d", height)
+	l.Raw = fmt.Sprintf("/api/rounds/%d/wallets/%s", height, key)
+	l.Next = l.Statement.Next
 	l.Time = s.timeOf(ctx, height, l.Statement.Time)
 	return nil
 }

@@ -85,7 +85,9 @@ func Rows(before *network.File, a *network.Amendment) []Row {
 
 func feeRows(before *network.File, a *network.Amendment) (rows []Row) {
 	if a.FeeBps != nil {
-		row := Row{Name: "fee_bps", New: fmt.Sprint(*a.FeeBps), Flag: fmt.Sprint("--fee-bps=", *a.FeeBps), ReachesPrograms: true}
+		row := Row{
+			Name: "fee_bps", New: fmt.Sprint(*a.FeeBps), Flag: fmt.Sprint("--fee-bps=", *a.FeeBps), ReachesPrograms: true,
+		}
 		if before != nil {
 			row.Old = fmt.Sprint(before.FeeBps)
 		}
