@@ -159,7 +159,8 @@ func (p *provocation) settle(list ...*intent.Signed) {
 
 // provokeByARaisedFee leaves the test and its client with the founders' rate, which lasts for the notice.
 func (p *provocation) provokeByARaisedFee() {
-	notice := p.file.LeastNotice()
+	const notice = 24 * 3600 // It outlasts the other intents that are dated ahead.
+
 	p.adopt(network.Amendment{FeeBps: new(uint64(network.MaxAmendedFeeBps)), Notice: notice})
 	p.net = p.file.Intents()
 
