@@ -162,6 +162,12 @@ func (p *provocation) provokeByARaisedFee() {
 	const notice = 24 * 3600 // It outlasts the other intents that are dated ahead.
 
 	p.adopt(network.Amendment{FeeBps: new(uint64(network.MaxAmendedFeeBps)), Notice: notice})
+
+	// Only a node knows which rates the network has had.
+	p.net = p.file.Intents()
+	p.net.FeeBps *= 2
+	p.expect(intent.BadFee, p.pay(p.ann, p.ben, 1000))
+	p.ann.Nonce--
 	p.net = p.file.Intents()
 
 	late := p.pay(p.ann, p.ben, 1000).Intent
@@ -285,7 +291,6 @@ func (p *provocation) provokeByBytes() {
 	refuse(intent.UnknownMint, func(s *intent.Signed) { s.Mint = &p.ann.Public })
 	refuse(intent.TooLongLived, func(s *intent.Signed) { s.Expires += p.file.MaxAge.Default })
 	refuse(intent.BadAmount, func(s *intent.Signed) { s.Amount = 1 << 63 })
-	refuse(intent.BadFee, func(s *intent.Signed) { s.Fee++ })
 }
 
 // checkComplete fails the test if the API has a refusal that is not provoked.

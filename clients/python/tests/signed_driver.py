@@ -55,6 +55,7 @@ FORMS = {
 EXEMPT = {
     # The readers above call these.
     "decode_cbor", "parse_header", "parse_strict", "verify_certificate", "verify_cofactored", "verify_signature",
+    "verify_proof",  # It unpacks a file, and passes the parts to the readers above.
     "parse_request",  # A link is not signed.
     "parse_after",  # It reads an option of the outbox.
 }  # fmt: skip
