@@ -266,10 +266,13 @@ async function burst (home, until, settle) {
 const rateText = (m) => [`${number(m((r) => r.rate))} a second`, `${number(m((r) => r.processor_ms), 2)} ms of processor time each`]
 
 const generatorText = (m) => `its generator takes ${number(1000 * m((r) => r.generator_ms))} µs each`
-const peerText = (m) => [...rateText(m), generatorText(m)]
+const peerText = (m) => [...rateText(m), `${number(m((r) => r.executed_rate))} a second until executed`, generatorText(m)]
 
 const rateRatios = (ratio) =>
   `${ratio((r) => r.rate)} times its rate at ${ratio((r) => r.processor_ms)} of its processor time`
+
+// Paradox has one clock, which also runs until it has settled and indexed the last payment.
+const peerRatios = (ratio) => `${rateRatios(ratio)}, and ${ratio((r) => r.executed_rate ?? r.rate)} times its rate until executed`
 
 // rateRow returns the row of a flood. The peer has no client that joins submissions, so it runs only without.
 const rateRow = (title, list, callers, join = false) => ({
@@ -287,8 +290,8 @@ const rateRow = (title, list, callers, join = false) => ({
   peers: join
     ? []
     : [
-        { title: 'the peer', measure: () => cometbft('payments', list, callers), text: peerText },
-        { title: 'its fastest form', measure: () => cometbft('fastest', list, callers), text: peerText }
+        { title: 'the peer', measure: () => cometbft('payments', list, callers), text: peerText, ratios: peerRatios },
+        { title: 'its fastest form', measure: () => cometbft('fastest', list, callers), text: peerText, ratios: peerRatios }
       ]
 })
 
@@ -516,7 +519,7 @@ const rows = {
       `one after the other takes ${number(m((r) => r.paradox.median_ms))} ms against ${number(m((r) => r.svm.median_ms))} ms (medians)`,
       `${number(m((r) => r.paradox.processor_ms), 1)} ms of processor time each against ${number(m((r) => r.svm.processor_ms), 1)} ms`,
       `a scheme that checks nothing takes ${number(m((r) => r.none.processor_ms), 1)} ms of it`,
-      `a metered request takes ${number(m((r) => r.metered.intents), 2)} intents, and ${number(m((r) => r.metered.processor_ms / r.paradox.processor_ms), 2)} times the processor time`
+      `a metered request takes ${number(m((r) => r.metered.intents), 2)} intents, and ${number(m((r) => r.metered.processor_ms / r.fixed.processor_ms), 2)} times the processor time`
     ]
   }
 }

@@ -12,6 +12,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	dbm "github.com/cometbft/cometbft-db"
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -44,7 +45,11 @@ type app struct {
 }
 
 // counts has the numbers of signatures that an app has verified, and of payments that it has executed.
-type counts struct{ Verified, Paid int }
+type counts struct {
+	Verified, Paid int
+	// Executed is when the latest block with payments was executed.
+	Executed time.Time
+}
 
 func newApp(db dbm.DB, byWallet bool) *app {
 	return &app{
@@ -130,6 +135,7 @@ func (a *app) FinalizeBlock(_ context.Context, r *abci.FinalizeBlockRequest) (*a
 		}
 
 		a.hash = h.Sum(nil)
+		a.counts.Executed = time.Now()
 	}
 	return &abci.FinalizeBlockResponse{TxResults: results, AppHash: a.hash}, nil
 }

@@ -70,8 +70,8 @@ func TestAPaymentIsVerifiedOnceAndStored(t *testing.T) {
 	if executed := b.block(tx).Code; checked != 0 || rechecked != 0 || executed != 0 {
 		t.Fatalf("got the codes %d, %d and %d, want 0 each time", checked, rechecked, executed)
 	}
-	if got, want := b.counted(), (counts{Verified: 1, Paid: 1}); got != want {
-		t.Errorf("got %+v, want %+v", got, want)
+	if got := b.counted(); got.Verified != 1 || got.Paid != 1 || got.Executed.IsZero() {
+		t.Errorf("got %+v, want one verification, one payment and its time", got)
 	}
 
 	for wallet, want := range map[key]account{

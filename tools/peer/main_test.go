@@ -28,6 +28,9 @@ func TestEachFormFinishesARun(t *testing.T) {
 		if r.Rate <= 0 || r.Blocks == 0 || (r.Verifications >= 1) != (l.form != formKVStore) {
 			t.Errorf("%s: got %+v, want a rate, blocks, and verifications only of payments", l.form, r)
 		}
+		if l.form != formKVStore && r.ExecutedRate < r.Rate {
+			t.Errorf("%s: got %+v, want the execution to end before the indexing", l.form, r)
+		}
 	}
 }
 

@@ -17,6 +17,9 @@ type report struct {
 	// Rate is in payments a second, from the first request until the first validator finds the last payment by its
 	// hash. CometBFT stores a block before it executes and indexes it, so the clock must not stop at the last block.
 	Rate float64 `json:"rate"`
+	// ExecutedRate is Rate until that validator has executed the last payment, before it commits and indexes the block.
+	// The form kvstore has none.
+	ExecutedRate float64 `json:"executed_rate,omitempty"`
 	// Processor is in milliseconds of all validators together per payment, until each finds the last payment.
 	Processor float64 `json:"processor_ms"`
 	// Generator is in milliseconds of this process per payment, over the same time as Rate.
@@ -68,7 +71,19 @@ func measure(ctx context.Context, l load, validators []*validator, txs [][]byte)
 		return nil, fmt.Errorf("the validators executed %d payments together, not %d", after.Paid, executions)
 	}
 
+	var executedRate float64
+
+	if l.form != formKVStore {
+		u, err := validators[0].usage()
+		if err != nil {
+			return nil, err
+		}
+
+		executedRate = float64(len(txs)) / u.Executed.Sub(began).Seconds()
+	}
+
 	return &report{
+		ExecutedRate:  executedRate,
 		Rate:          float64(len(txs)) / took.Seconds(),
 		Processor:     1000 * (after.Processor - before.Processor).Seconds() / float64(len(txs)),
 		Generator:     1000 * own.Seconds() / float64(len(txs)),

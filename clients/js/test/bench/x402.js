@@ -1,11 +1,13 @@
 // The row x402 of `make bench`: one handler behind Paradox, behind @x402/svm, and behind a scheme that checks nothing.
-// The side `metered` is Paradox under upto, with a bill for each request.
+// The side `metered` is Paradox under upto, with a bill for each request, and `fixed` is `paradox` beside it.
 //   node x402.js HOME [SIDE]    HOME is that of a running testnet with a window of 30 s. The figures are printed as JSON.
 // Each side has a process of its own, with payer, seller and facilitator, so that none warms up code for another.
-import { execFileSync } from 'node:child_process';
+// Sides that are compared run at the same time, because the machine's speed varies by more than they differ.
+import { execFileSync, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 
 import { createParadoxClient } from '@phantom-paradox/client';
@@ -126,10 +128,13 @@ async function measure (open) {
     for (let k = 0; k < warmUp.requests / warmUp.inFlight; k++) await buy().catch((error) => console.error(`warming up: ${error.message}`));
   }));
 
+  await othersAreReady();
+
   const sequence = [];
   while (sequence.length < inSequence) sequence.push(await buy());
   const before = await lamports(sequence);
   const intentsBefore = await side.intents?.();
+  await othersAreReady();
 
   const start = process.cpuUsage();
   const sales = [];
@@ -144,6 +149,31 @@ async function measure (open) {
   };
 }
 
-const sides = { paradox, metered, svm, none };
-const apart = (name) => [name, JSON.parse(execFileSync(process.execPath, [script, home, name]))];
-console.log(JSON.stringify(chosen ? await measure(sides[chosen]) : Object.fromEntries(Object.keys(sides).map(apart))));
+/** Waits until every side that runs beside this one has come as far. */
+async function othersAreReady () {
+  if (!process.send) return;
+
+  process.send('ready');
+  await once(process, 'message');
+}
+
+/** Runs some sides at once, and returns their figures by name. */
+async function together (...names) {
+  const children = names.map((name) => fork(script, [home, name], { stdio: ['ignore', 'pipe', 'inherit', 'ipc'] }));
+
+  let ready = 0;
+  for (const child of children) {
+    child.on('message', () => ++ready % children.length === 0 && children.forEach((waiting) => waiting.send('go')));
+  }
+
+  try {
+    return Object.fromEntries(await Promise.all(children.map(async (child, k) => [names[k], await json(child.stdout)])));
+  } finally {
+    children.forEach((child) => child.kill());
+  }
+}
+
+// The members' fees would be those of two sides if `paradox` ran beside `metered`.
+const sides = { paradox, svm, none, metered, fixed: paradox };
+const all = async () => ({ ...await together('paradox', 'svm', 'none'), ...await together('metered', 'fixed') });
+console.log(JSON.stringify(chosen ? await measure(sides[chosen]) : await all()));
