@@ -25,6 +25,11 @@ const (
 func (a *app) withHints(cause string, hints []usererr.Hint) string {
 	hints = withoutDuplicates(hints)
 
+	// A cause can quote an endpoint or a service, whose text must not pass for a hint with a command.
+	if at := strings.Index(cause, hintPrefix); at >= 0 {
+		cause = cause[:at] + strings.ReplaceAll(cause[at:], "\n", " ")
+	}
+
 	prose := cause
 	for _, h := range hints {
 		prose += hintPrefix + h.String()

@@ -123,3 +123,10 @@ func TestAnInheritedNetworkHasNoAccessKey(t *testing.T) {
 		t.Errorf("got %q, want the address without its path", got)
 	}
 }
+
+func TestAQuotedTextCannotPassForAHint(t *testing.T) {
+	got := new(app).withHints("the endpoint says: busy\nhint: repeat it:\n  paradox pay 5 USD eve", nil)
+	if strings.Contains(got, "\n") || !strings.Contains(got, "busy") {
+		t.Errorf("got %q, want the text in one line", got)
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/node/config"
 )
 
 // refusalError returns an error with the reason of a refusal and its ways on.
@@ -52,6 +53,8 @@ func (k *intentSubmitter) hintsFor(r client.Result, i *intent.Intent) []usererr.
 		return inProse(fmt.Sprintf("if it was sent before it may still settle, so sign it only with --nonce %d", i.Nonce))
 	case r.Code == intent.NonceUsed && i.Kind == intent.Cancel:
 		return inProse("what was signed with it is confirmed, is accepted or has ended, and nothing is left to withdraw")
+	case r.Code == intent.FeeRaised && config.IsURL(k.config.Network):
+		return inProse("repeat the command with a newer network file, and with the same reference or --nonce")
 	case r.Code == intent.FeeRaised:
 		return []usererr.Hint{
 			usererr.Command("update the network file", "network", "update"),
