@@ -25,11 +25,13 @@ const (
 )
 
 // A flushWatch learns when Badger cannot turn a full memtable into a table. Badger only logs that and tries again, and
-// soon all writes and reads would wait. So the store refuses writes meanwhile.
+// soon all writes and reads would wait. So the store refuses writes meanwhile. It also learns when a commit cannot
+// flush a log.
 type flushWatch struct {
 	dir    string
 	db     atomic.Pointer[badger.DB] // db is nil while Badger opens.
 	latest atomic.Pointer[flushFailure]
+	log    atomic.Pointer[error] // log is the first error of a log's flush.
 }
 
 type flushFailure struct {
@@ -51,6 +53,19 @@ func (w *flushWatch) failed(cause error) {
 	}
 
 	w.latest.Store(&flushFailure{err: cannotGrow(cause), at: time.Now()})
+}
+
+// logFailed takes the error of a log's flush. It stays, because the system may have dropped what it could not write,
+// and reports that only once.
+func (w *flushWatch) logFailed(cause error) { w.log.CompareAndSwap(nil, &cause) }
+
+// logErr returns the first error of a log's flush.
+func (w *flushWatch) logErr() error {
+	if cause := w.log.Load(); cause != nil {
+		return *cause
+	}
+
+	return nil
 }
 
 // err returns an error while flushes fail.

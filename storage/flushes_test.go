@@ -3,9 +3,11 @@ package storage
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -98,6 +100,31 @@ func TestAFlushThatFailsAtTheManifestStopsTheStore(t *testing.T) {
 	}
 
 	s.ds.flushes.latest.Store(nil)
+}
+
+// Badger only logs that it could not flush a log, and its next flush would succeed with a gap.
+func TestAFailedFlushOfALogStopsTheStore(t *testing.T) {
+	for _, c := range []struct {
+		format      string
+		cause, want error
+	}{
+		{format: valuesNotFlushed, cause: syscall.EIO, want: ErrFailed},
+		{format: writeFailed, cause: fmt.Errorf("writeRequests: %w", syscall.EIO), want: ErrFailed},
+		{format: writeFailed, cause: syscall.EMFILE, want: nil},
+	} {
+		s := open(t, t.TempDir())
+		b := bucket(t, s, "a")
+
+		s.db.Opts().Logger.Errorf(c.format, c.cause)
+
+		for _, how := range []Durability{Durable, Buffered} {
+			if err := b.Set([]byte("key"), nil, how); !errors.Is(err, c.want) {
+				t.Errorf("%q with %v, durable %t: got %v, want %v", c.format, c.cause, how, err, c.want)
+			}
+		}
+
+		s.ds.flushes.log.Store(nil) // for the test's own Close
+	}
 }
 
 func TestBadgerCompactsNothingByItself(t *testing.T) {

@@ -31,6 +31,7 @@ func cutValue(t *testing.T, dir string, value []byte, cut func([]byte, int) []by
 	check(t, os.WriteFile(path, cut(log[:min(len(log), 1<<20)], bytes.Index(log, value)), 0o600))
 }
 
+// On Linux, nothing but SyncWrites flushes the logs that are being written.
 func TestEveryValueIsFlushedBeforeItsPointer(t *testing.T) {
 	if !open(t, t.TempDir()).db.Opts().SyncWrites {
 		t.Error("got a database without SyncWrites, want Badger to flush the value log before it writes a pointer")

@@ -15,14 +15,14 @@ import (
 	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
-// logFlusher flushes what Badger's own Sync flushes, the logs that are being written, and also what that omits: new files, and logs that were
-// full and replaced since the last flush and whose tables are not yet written. Flushing an unchanged file also costs a write of the file
-// system's journal, so each of these is flushed once, and most flushes are Badger's alone. Its flushes must not overlap.
+// logFlusher flushes what the commits leave: new files, and logs that were full and replaced since the last flush and
+// whose tables are not yet written. Each commit has flushed the logs that are being written. Flushing an unchanged file
+// also waits for the disk, so each file is flushed once, and most flushes touch none. Its flushes must not overlap.
 //
 // The first flush of a log also leaves an empty file beside it, named like the log and flushedMark. An empty log with a mark has lost what was
 // acknowledged, unless Badger was deleting it (finishDeletions). One without a mark was being created when a crash came, so nothing was in it.
 type logFlusher struct {
-	active  func() error // active flushes the logs that are being written.
+	active  func() error // active fails unless the commits so far have reached the disk.
 	dir     string
 	readDir func(name string) ([]os.DirEntry, error)
 	sync    func(name string) error
@@ -31,9 +31,9 @@ type logFlusher struct {
 }
 
 func newLogFlusher(d *database, dir string) *logFlusher {
-	l := &logFlusher{active: d.DB.Sync, dir: dir, readDir: os.ReadDir, sync: syncFile}
+	l := &logFlusher{active: d.flushes.logErr, dir: dir, readDir: os.ReadDir, sync: syncFile}
 	if d.barriers != nil { // They flush each log and its name, so only the marks are left to do.
-		l.active = d.barriers.drain
+		l.active = func() error { return errors.Join(d.flushes.logErr(), d.barriers.drain()) }
 		l.sync = func(string) error { return nil }
 	}
 	return l
