@@ -12,7 +12,6 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
@@ -288,20 +287,10 @@ func refusal(resp *http.Response, body []byte) *Refusal {
 		no.Message = http.StatusText(resp.StatusCode)
 	}
 	if resp.StatusCode == http.StatusTooManyRequests || resp.Header.Get("Retry-After") != "" {
-		no.retryAfter = retryAfter(resp.Header.Get("Retry-After"), time.Now())
+		wait, _ := httpclient.ParseRetryAfter(resp.Header.Get("Retry-After"), time.Now())
+		no.retryAfter = min(max(wait, minRetryAfter), maxRetryAfter)
 	}
 	return no
-}
-
-// retryAfter parses a Retry-After header: seconds, or a date.
-func retryAfter(text string, now time.Time) time.Duration {
-	d := minRetryAfter
-	if n, err := strconv.ParseUint(text, 10, 32); err == nil {
-		d = time.Duration(n) * time.Second
-	} else if t, err := http.ParseTime(text); err == nil {
-		d = t.Sub(now)
-	}
-	return min(max(d, minRetryAfter), maxRetryAfter)
 }
 
 // Create creates a deployment from an SDL and the values of the secrets that it refers to; the API's wallet signs.

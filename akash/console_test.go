@@ -189,14 +189,13 @@ func TestEveryPageOfDeploymentsIsRead(t *testing.T) {
 	}
 }
 
-func TestRetryAfter(t *testing.T) {
-	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+func TestRetryAfterIsBounded(t *testing.T) {
 	for text, want := range map[string]time.Duration{
-		"": minRetryAfter, "x": minRetryAfter, "-5": minRetryAfter, "7": 7 * time.Second, "99999": maxRetryAfter,
-		now.Add(9 * time.Second).Format(http.TimeFormat): 9 * time.Second, now.Add(-time.Hour).Format(http.TimeFormat): minRetryAfter,
+		"": minRetryAfter, "x": minRetryAfter, "0": minRetryAfter, "7": 7 * time.Second, "99999": maxRetryAfter,
 	} {
-		if got := retryAfter(text, now); got != want {
-			t.Errorf("%q: %v, want %v", text, got, want)
+		answer := &http.Response{StatusCode: http.StatusTooManyRequests, Header: http.Header{"Retry-After": {text}}}
+		if got := refusal(answer, nil).retryAfter; got != want {
+			t.Errorf("%q: got %v, want %v", text, got, want)
 		}
 	}
 }

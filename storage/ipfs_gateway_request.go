@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -115,26 +114,13 @@ func (g *gateway) noteRefusal(res *http.Response) error {
 
 	now := time.Now()
 
-	wait, ok := parseRetryAfter(res.Header.Get("Retry-After"), now)
+	wait, ok := httpclient.ParseRetryAfter(res.Header.Get("Retry-After"), now)
 	if !ok {
 		return err
 	}
 
-	busy := &busyError{error: err, until: now.Add(wait)}
+	busy := &busyError{error: err, until: now.Add(min(max(wait, time.Second), gatewayPause))}
 	g.busy.Store(busy)
 
 	return busy
-}
-
-// parseRetryAfter reads seconds or a date (RFC 9110, 10.2.3) as a wait, clamped between one second and gatewayPause.
-func parseRetryAfter(text string, now time.Time) (wait time.Duration, ok bool) {
-	if seconds, err := strconv.ParseInt(text, 10, 32); err == nil {
-		wait = time.Duration(seconds) * time.Second
-	} else if at, err := http.ParseTime(text); err == nil {
-		wait = at.Sub(now)
-	} else {
-		return 0, false
-	}
-
-	return min(max(wait, time.Second), gatewayPause), true
 }

@@ -173,13 +173,3 @@ func TestAFetchObeysRetryAfterUpToItsOwnPause(t *testing.T) {
 		})
 	}
 }
-
-func FuzzRetryAfterOfAGateway(f *testing.F) {
-	f.Add("-2147483648")
-	f.Add("Fri, 31 Dec 9999 23:59:59 GMT")
-	f.Fuzz(func(t *testing.T, text string) {
-		if got, ok := parseRetryAfter(text, time.Unix(0, 0)); ok && (got < time.Second || got > gatewayPause) {
-			t.Errorf("got %s, want 1s to %s", got, gatewayPause)
-		}
-	})
-}

@@ -8,11 +8,12 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
+
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 // Bounds of one answer.
@@ -83,7 +84,9 @@ func (t *transport) CloseIdleConnections() { t.client.CloseIdleConnections() }
 // above 400 or it refuses the commitment. Some providers pass Solana's own errors on with 400.
 func refusalOf(status int, retryHeader string, body []byte) error {
 	var answer struct{ Error *jsonrpc.RPCError }
-	r := &limitError{retryAfter: retryAfter(retryHeader, time.Now())}
+
+	wait, _ := httpclient.ParseRetryAfter(retryHeader, time.Now())
+	r := &limitError{retryAfter: min(wait, maxRetryAfter)}
 
 	switch {
 	case json.Unmarshal(body, &answer) == nil && answer.Error != nil && limits(answer.Error):
@@ -126,17 +129,6 @@ func readResponse(r *http.Response) (*jsonrpc.RPCResponse, error) {
 	}
 
 	return &jsonrpc.RPCResponse{Result: []byte(answer.Result), Error: answer.Error}, nil
-}
-
-// retryAfter reads the header, which has seconds or a date. It returns 0 for anything else.
-func retryAfter(text string, now time.Time) time.Duration {
-	var d time.Duration
-	if n, err := strconv.ParseUint(text, 10, 32); err == nil {
-		d = time.Duration(n) * time.Second
-	} else if t, err := http.ParseTime(text); err == nil {
-		d = t.Sub(now)
-	}
-	return min(max(d, 0), maxRetryAfter)
 }
 
 // statusError returns the error for an HTTP status that came without a JSON-RPC answer.

@@ -13,6 +13,7 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -120,20 +121,11 @@ func (c *Caller) call(ctx context.Context, id string, event wire.WalletEvent) er
 		c.cfg.Progress.disable(c.cfg.Clock())
 	}
 	if answer.StatusCode/100 != 2 {
-		c.notBefore = retryAt(answer.Header.Get("Retry-After"), c.cfg.Clock())
+		now := c.cfg.Clock()
+		wait, _ := httpclient.ParseRetryAfter(answer.Header.Get("Retry-After"), now)
+		c.notBefore = now.Add(min(wait, longestRetryAfter))
+
 		return statusError(answer.StatusCode)
 	}
 	return nil
-}
-
-// retryAt returns the time that a header Retry-After names, in seconds or as a date (RFC 9110, 10.2.3).
-// It is now for any other text.
-func retryAt(header string, now time.Time) time.Time {
-	var wait time.Duration
-	if seconds, err := strconv.ParseInt(header, 10, 32); err == nil || errors.Is(err, strconv.ErrRange) {
-		wait = time.Duration(seconds) * time.Second
-	} else if date, err := http.ParseTime(header); err == nil {
-		wait = date.Sub(now)
-	}
-	return now.Add(min(max(wait, 0), longestRetryAfter))
 }

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -236,7 +235,8 @@ func (c *client) classify(res *http.Response, err error) response {
 
 	// the standard text of the status code: a service may write anything beside it
 	status := strings.TrimSpace(fmt.Sprintf("%d %s", res.StatusCode, http.StatusText(res.StatusCode)))
-	a := response{problem: c.sanitize(status + failureReason(err)), wait: c.retryAfter(res.Header.Get("Retry-After"))}
+	a := response{problem: c.sanitize(status + failureReason(err))}
+	a.wait, _ = httpclient.ParseRetryAfter(res.Header.Get("Retry-After"), c.now())
 
 	switch code := res.StatusCode; {
 	case code == http.StatusUnauthorized || code == http.StatusForbidden:
@@ -283,15 +283,4 @@ func (c *client) sanitize(s string) string {
 		s = strings.ToValidUTF8(s[:maxProblem], "") + "…"
 	}
 	return s
-}
-
-// retryAfter parses a Retry-After header: seconds, or a date.
-func (c *client) retryAfter(text string) time.Duration {
-	if n, err := strconv.ParseUint(text, 10, 31); err == nil {
-		return time.Duration(n) * time.Second
-	}
-	if t, err := http.ParseTime(text); err == nil {
-		return max(0, t.Sub(c.now()))
-	}
-	return 0
 }

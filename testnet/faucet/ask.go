@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strconv"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -72,9 +71,7 @@ func parseAnswer(status int, retry string, b []byte) (*Gift, error) {
 			no.Detail = fmt.Sprintf("it answers %d %s; perhaps it is not a faucet", status, http.StatusText(status))
 		}
 
-		if n, err := strconv.ParseUint(retry, 10, 31); err == nil {
-			no.RetryAfter = time.Duration(n) * time.Second
-		}
+		no.RetryAfter, _ = httpclient.ParseRetryAfter(retry, time.Now())
 		return nil, &no
 	}
 	g := new(Gift)

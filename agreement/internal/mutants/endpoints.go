@@ -12,7 +12,7 @@ func endpointMutants() []trial {
 		weaken("rpc-late-rejection-is-final", "chain/rpc/caller.go", "&& mayHaveArrived(errs)", "&& false"),
 		weaken("rpc-gateway-rejects", "chain/rpc/refusal.go", "|| isFromGateway(err)", "|| false"),
 		weaken("rpc-retry-after-ignored", "chain/rpc/budget.go", "end.After(b.until)", "false && end.After(b.until)"),
-		weaken("rpc-endless-retry-after", "chain/rpc/transport.go", "min(max(d, 0), maxRetryAfter)", "max(d, 0)"),
+		weaken("rpc-endless-retry-after", "chain/rpc/transport.go", "min(wait, maxRetryAfter)", "wait"),
 		weaken("rpc-no-timeout", "chain/rpc/caller.go", "c.cfg.Timeout", "time.Hour"),
 	}
 }
