@@ -7,6 +7,8 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
+
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 const (
@@ -15,6 +17,11 @@ const (
 	// maxFee is the highest fee per signature that an endpoint is believed: one that lies must not keep a wallet from its funds.
 	maxFee = 20 * UsualFee
 )
+
+// FormatSOL returns an amount of lamports in SOL, such as "0.25 SOL".
+func FormatSOL(lamports uint64) string {
+	return intent.FormatUnits(lamports, intent.Mint{Symbol: "SOL", Decimals: 9})
+}
 
 // SignatureFee asks the cluster what it charges for a transaction with one signature and no priority fee, in lamports.
 func SignatureFee(ctx context.Context, c Client) (uint64, error) {

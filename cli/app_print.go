@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/phantom-paradox/paradox/cli/internal/holder"
+	"github.com/phantom-paradox/paradox/chain"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plural"
@@ -34,7 +34,7 @@ func formatDelay(seconds uint64) string { return timetext.Seconds(seconds) }
 func formatMoment(unix int64) string { return timetext.Moment(unix) }
 
 // formatSOL returns an amount of lamports in SOL.
-func formatSOL(lamports uint64) string { return holder.FormatSOL(lamports) }
+func formatSOL(lamports uint64) string { return chain.FormatSOL(lamports) }
 
 // A row is one line of a table, and below it what is too long for a column: keys, ids, addresses and texts.
 type row struct {

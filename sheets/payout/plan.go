@@ -13,6 +13,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -401,7 +402,7 @@ func (plan *Plan) Shortfall() error {
 
 	if plan.Rent+plan.TransactionFees > plan.Lamports {
 		errs = append(errs, fmt.Errorf("opening the entries needs up to %s, and the payer has %s",
-			formatSOL(plan.enough), formatSOL(plan.Lamports)))
+			chain.FormatSOL(plan.enough), chain.FormatSOL(plan.Lamports)))
 	}
 	return errors.Join(errs...)
 }
@@ -419,8 +420,4 @@ func (t *Total) shortfall() error {
 	missing := intent.FormatUnits(need-t.Spendable, t.Mint)
 
 	return usererr.Advise(err, usererr.Command("deposit "+missing+" first", strings.Fields("deposit "+missing)...))
-}
-
-func formatSOL(lamports uint64) string {
-	return intent.FormatUnits(lamports, intent.Mint{Symbol: "SOL", Decimals: 9})
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/textsigner"
@@ -130,7 +131,7 @@ func (p *Payout) openEntries(ctx context.Context, plan *Plan) error {
 		for owners := range slices.Chunk(t.missing, ledger.PageEntries) {
 			_, err := p.Chain.OpenEntriesBy(ctx, p.RentPayer, t.Mint.Mint, owners)
 			if errors.Is(err, wallet.ErrNoSOL) {
-				err = fmt.Errorf("%w: %s needs up to %s", err, p.RentPayer.PublicKey(), formatSOL(plan.enough))
+				err = fmt.Errorf("%w: %s needs up to %s", err, p.RentPayer.PublicKey(), chain.FormatSOL(plan.enough))
 			}
 			if err != nil && !errors.Is(err, wallet.ErrOpenedUnseen) { // A payment needs no entry's number.
 				return wallet.WithLanded(ctx, err)

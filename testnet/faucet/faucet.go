@@ -361,14 +361,9 @@ func (f *Faucet) refuse(ctx context.Context, err error) error {
 		opening, _ := f.client(f.cfg.RPC, nil).OpenCost(ctx) // The amount is only advice.
 		need = advice.EnoughSOL(need + opening + 2*wallet.DefaultMaxPriorityFee)
 		return &Refusal{http.StatusServiceUnavailable, CodeFunds, fmt.Sprintf("the faucet's key %s has %s and a gift takes about %s: its operator must send it some",
-			f.cfg.Key.PublicKey(), solText(has), solText(need)), time.Hour}
+			f.cfg.Key.PublicKey(), chain.FormatSOL(has), chain.FormatSOL(need)), time.Hour}
 	}
 	return &Refusal{http.StatusBadGateway, CodeChain, "the cluster did not give: " + err.Error(), time.Minute}
-}
-
-// solText returns lamports as people read them.
-func solText(lamports uint64) string {
-	return intent.FormatUnits(lamports, intent.Mint{Symbol: "SOL", Decimals: 9})
 }
 
 // need returns the most lamports that a gift costs the key: a token account per mint, a fee, and the lamports of the gift if the key gives them

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
@@ -167,7 +168,7 @@ func (p *movingEntry) take(ctx context.Context, m *Move, c *wallet.Client, amoun
 	if failed, ok := errors.AsType[*wallet.FailedError](err); ok && failed.Code == 0 && !failed.Expired {
 		m.Leave(fmt.Sprintf("entry %d of %s, which is empty", e.Number, p.mint.Symbol),
 			"%s cannot take its rent of %s back yet; paradox wallet close %s tries again",
-			e.Payer, FormatSOL(e.Rent), p.mint.Symbol)
+			e.Payer, chain.FormatSOL(e.Rent), p.mint.Symbol)
 		return true, nil
 	}
 	return err == nil, err

@@ -88,11 +88,7 @@ func withEnoughSOL(err error) error {
 		return err
 	}
 	return fmt.Errorf("%w: the wallet that pays the fee needs up to %s, besides any SOL that it deposits; send it some",
-		err, formatSOL(advice.EnoughSOL(dearestMove)))
-}
-
-func formatSOL(lamports uint64) string {
-	return intent.FormatUnits(lamports, intent.Mint{Symbol: "SOL", Decimals: 9})
+		err, chain.FormatSOL(advice.EnoughSOL(dearestMove)))
 }
 
 // searchTime is how long one request searches the pages of a large vault. Clients wait longer for an answer.
@@ -545,7 +541,7 @@ func (dr *Drafter) holds(ctx context.Context, role string, owner intent.Key, cos
 	if has < cost {
 		return fmt.Errorf("%w: the transaction costs up to %s, counting what Solana requires an account to keep, "+
 			"and the %s has %s; send it some",
-			wire.ErrRefused, formatSOL(advice.EnoughSOL(cost+priority)), role, formatSOL(has))
+			wire.ErrRefused, chain.FormatSOL(advice.EnoughSOL(cost+priority)), role, chain.FormatSOL(has))
 	}
 	return nil
 }

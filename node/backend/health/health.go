@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/chain/watch"
@@ -510,8 +511,9 @@ func (hm *Monitor) settlerCheck(s *consensus.Status) wire.Check {
 	}
 	payer := hm.feePayer().String()
 	remedy := "Send SOL to " + payer + ", the fee payer."
+	has := "the fee payer has " + chain.FormatSOL(hm.lamports)
 	if hm.feeKnown && hm.lamports < feeNone {
-		return check(name, wire.Unhealthy, "the fee payer has "+sol(hm.lamports)+" SOL: it can submit nothing", remedy)
+		return check(name, wire.Unhealthy, has+": it can submit nothing", remedy)
 	}
 
 	if s.Provisional && hm.Settler != nil {
@@ -522,15 +524,13 @@ func (hm *Monitor) settlerCheck(s *consensus.Status) wire.Check {
 	}
 	switch {
 	case hm.feeKnown && hm.lamports < feeLow:
-		return check(name, wire.Degraded, "the fee payer has "+sol(hm.lamports)+" SOL left"+hm.settling.describe(hm.lamports),
-			remedy)
+		return check(name, wire.Degraded, has+" left"+hm.settling.describe(hm.lamports), remedy)
 
 	case hm.feeErr != nil:
 		return check(name, wire.Degraded, "the fee payer's balance cannot be read",
 			"Check the RPC endpoints: "+hm.endpoints())
 	case hm.feeKnown:
-		return check(name, wire.Healthy,
-			"the fee payer has "+sol(hm.lamports)+" SOL"+hm.settling.describe(hm.lamports)+hm.settling.unpaid(payer), "")
+		return check(name, wire.Healthy, has+hm.settling.describe(hm.lamports)+hm.settling.unpaid(payer), "")
 	}
 	return check(name, wire.Healthy, "ready", "")
 }

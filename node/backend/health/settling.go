@@ -11,6 +11,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
 
+	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/plural"
@@ -72,7 +73,8 @@ func (s *settling) describe(lamports uint64) string {
 	case left < 48*time.Hour:
 		text = plural.Count(int(left.Hours()), "hour")
 	}
-	return fmt.Sprintf(": enough for %s, at the %s SOL that a height has cost on average", text, sol(s.spent/(s.height-s.from)))
+	return fmt.Sprintf(": enough for %s, at the %s that a height has cost on average", text,
+		chain.FormatSOL(s.spent/(s.height-s.from)))
 }
 
 // withoutEntry returns the symbols of the mints of which none of the entries is.
@@ -149,10 +151,6 @@ func (s *settling) addEarned(more map[intent.Key]netting.Int128) {
 	for mint, sum := range more {
 		s.earned[mint] = s.earned[mint].Add(sum)
 	}
-}
-
-func sol(lamports uint64) string {
-	return strings.TrimRight(strings.TrimRight(fmt.Sprintf("%d.%09d", lamports/1e9, lamports%1e9), "0"), ".")
 }
 
 // WatchFees reads the fee payer's balance every feeEvery, until ctx ends.
