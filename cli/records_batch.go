@@ -291,7 +291,7 @@ func (e evidenceCmd) Run(ctx context.Context, a *app) error {
 			fmt.Fprintf(w, "%s at height %d, epoch %d, generation %d:\n",
 				cmp.Or(v.Name, v.Member.String()), v.Height, v.Epoch, v.Generation)
 			for _, x := range v.Votes {
-				fmt.Fprintf(w, "  %-12s view %d  %s\n", x.Kind, x.View, x.Digest)
+				fmt.Fprintf(w, "  %-12s view %d  %x\n", x.Kind, x.View, x.Digest)
 			}
 		}
 

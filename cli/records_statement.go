@@ -90,10 +90,13 @@ func statementText(w io.Writer, s *client.Statement, mints []intent.Mint, book c
 	tw := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
 	for _, l := range s.Balances {
 		fmt.Fprintf(tw, "\n%s\n", sanitize.Line(l.Symbol))
-		dec := func(n uint64) string { return strconv.FormatUint(n, 10) }
-		rows := [][2]string{{"before", dec(l.Before)}, {"deposited", l.Deposited}, {"withdrawn", l.Withdrawn}, {"opening", dec(l.Opening)}, {"in", l.In}, {"out", l.Out}, {"closing", dec(l.Closing)}}
-		if l.Landing != "" {
-			rows = slices.Insert(rows, len(rows)-1, landingRow(l.Landing))
+		rows := [][2]string{
+			{"before", decimalOf(&l.Before)}, {"deposited", l.Deposited.String()}, {"withdrawn", l.Withdrawn.String()},
+			{"opening", decimalOf(&l.Opening)}, {"in", l.In.String()}, {"out", l.Out.String()},
+			{"closing", decimalOf(&l.Closing)},
+		}
+		if l.Landing != nil {
+			rows = slices.Insert(rows, len(rows)-1, landingRow(l.Landing.String()))
 		}
 		for _, r := range rows {
 			fmt.Fprintf(tw, "  %s\t%s\n", r[0], units(&l.Mint, r[1]))
@@ -140,16 +143,26 @@ func statementIntents(w io.Writer, list []client.StatementIntent, units func(min
 	for i := range list {
 		x := &list[i]
 		item := x.Item
-		if goods, err := intent.ParseKey(item); err == nil && x.Quantity != "" {
-			item = units(&goods, x.Quantity)
+		if goods, err := intent.ParseKey(item); err == nil && x.Quantity != nil {
+			item = units(&goods, decimalOf(x.Quantity))
 		}
 
-		rows[i] = row{[]string{sanitize.Line(x.Direction), sanitize.Line(x.Kind), units(x.Mint, x.Amount), units(x.Mint, x.Fee)},
+		amount, fee := units(x.Mint, decimalOf(x.Amount)), units(x.Mint, decimalOf(x.Fee))
+		rows[i] = row{[]string{sanitize.Line(x.Direction), sanitize.Line(string(x.Kind)), amount, fee},
 			[][2]string{{"with", book.Label(x.Counterparty)}, {"item", sanitize.Line(item)}, {"intent", x.ID.String()}}}
 	}
 
 	fmt.Fprintln(w)
 	printRows(w, []string{"direction", "kind", "amount", "fee"}, rows)
+}
+
+// decimalOf returns the digits of an amount, or "" if there is none.
+func decimalOf(n *uint64) string {
+	if n == nil {
+		return ""
+	}
+
+	return strconv.FormatUint(*n, 10)
 }
 
 // inUnitsOf returns a formatter of base units that also shows the mint's own unit.

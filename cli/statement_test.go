@@ -83,7 +83,8 @@ func TestWhatOthersSaidIsText(t *testing.T) {
 		case "/api/status":
 			fmt.Fprint(w, "{\"version\":\"\\u001b[2Jv\",\"network\":\"\\u202en\",\"peers\":1,\"synced\":true,\"chain\":{\"events\":\"5\"}}")
 		case "/api/rounds/9/wallets/" + (intent.Key{2}).String():
-			fmt.Fprintf(w, `{"wallet":%q,"height":9,"batch":"b\n  closing     7","gained":["a\tb\u009b"],"balances":[{"symbol":"X\n","before":"0","deposited":"1\n","withdrawn":"0","opening":"0","in":"0","out":"0","closing":"0"}]}`, intent.Key{2})
+			fmt.Fprintf(w, `{"wallet":%q,"height":9,"batch":"b\n  closing     7","gained":["a\tb\u009b"],
+				"balances":[{"symbol":"X\n","deposited":"1"}]}`, intent.Key{2})
 		default:
 			w.WriteHeader(http.StatusTeapot)
 			fmt.Fprint(w, `{"detail":"\u001b]0;title\u0007"}`)

@@ -199,7 +199,7 @@ func idIn(t *testing.T, c *cluster, s *intent.Signed) intent.ID {
 func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 	c.t.Helper()
 	var events []string
-	paid := map[wire.Direction][]intent.ID{}
+	paid := map[string][]intent.ID{}
 	after := ""
 	for range 10 {
 		p := read[wire.History](c, 0, "/api/wallets/"+w.Public.String()+"/history?limit=2&after="+after)
@@ -209,7 +209,7 @@ func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 				continue
 			}
 
-			want := map[wire.Direction]wire.Decimal{wire.Outward: 1000, wire.Inward: 10}[h.Direction]
+			want := map[string]uint64{wire.Outward: 1000, wire.Inward: 10}[h.Direction]
 			if h.Kind != intent.Pay || h.Height == 0 || h.Counterparty == nil || *h.Counterparty != other.Public || h.Amount == nil || *h.Amount != want {
 				c.t.Errorf("got %+v, want a payment of %d base units with %s", h, want, other.Public)
 			}
@@ -239,7 +239,7 @@ func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 			c.t.Errorf("the newest entry has the balance %d, want the wallet's own, %d", *got.History[0].Balance, now)
 		}
 	}
-	for direction, want := range map[wire.Direction][]intent.ID{wire.Outward: {ids[4], ids[2], ids[0]},
+	for direction, want := range map[string][]intent.ID{wire.Outward: {ids[4], ids[2], ids[0]},
 		wire.Inward: {ids[5], ids[3], ids[1]}} {
 		if got := paid[direction]; !slices.Equal(got, want) {
 			c.t.Errorf("history, %s: got %v, want %v", direction, got, want)

@@ -35,7 +35,7 @@ func TestStatementsAddUp(t *testing.T) {
 	top := c.agreed(3)
 	for n, node := range c.nodes {
 		for _, w := range []intent.Key{a.Public, b.Public, c.file.FeeOwner} {
-			last, deposited := wire.Decimal(0), netting.Int128{}
+			last, deposited := uint64(0), netting.Int128{}
 			for h := uint64(1); h <= top.Height; h++ {
 				s, err := node.backend.Statement(t.Context(), h, w, wire.Page{Limit: 50})
 				if err != nil || len(s.Balances) == 0 {
@@ -57,7 +57,7 @@ func TestStatementsAddUp(t *testing.T) {
 			}
 
 			e, _, err := top.State.Account(w, mint)
-			if err != nil || wire.Decimal(e.Balance) != last {
+			if err != nil || uint64(e.Balance) != last {
 				t.Fatalf("node %d: the statements of %s end with %d, it has %d, %v", n, w, last, e.Balance, err)
 			}
 			if w == a.Public && deposited != netting.FromUint64(1_000_000) {

@@ -90,9 +90,10 @@ type Transactions struct {
 type Nonce struct {
 	Wallet intent.Key `json:"wallet"`
 	Signer intent.Key `json:"signer"`
-	Next   Decimal    `json:"next"`
-	Floor  Decimal    `json:"floor"`
-	Taken  string     `json:"taken,omitempty"`
+	Next   uint64     `json:"next,string"`
+	Floor  uint64     `json:"floor,string"`
+	// Taken has one digit per nonce from Next on, which is 1 if the nonce is in use. Those beyond it are free.
+	Taken string `json:"taken,omitempty"`
 
 	SignIn string `json:"sign_in,omitempty"`
 }
@@ -110,36 +111,33 @@ const (
 	StepDropped  Step = "dropped"
 )
 
-// An Awaited is the condition that an intent waits for.
-type Awaited string
-
 // What an intent waits for.
 const (
-	NextHeight     Awaited = "height"     // the next batch
-	NextFunds      Awaited = "funds"      // a payment to the wallet, or a deposit
-	NextBuyer      Awaited = "buyer"      // an ask: a purchase
-	NextDecision   Awaited = "decision"   // the votes of the committee
-	NextSettlement Awaited = "settlement" // the transactions of its height
-	NextFinality   Awaited = "finality"   // of these transactions
+	NextHeight     = "height"     // the next batch
+	NextFunds      = "funds"      // a payment to the wallet, or a deposit
+	NextBuyer      = "buyer"      // an ask: a purchase
+	NextDecision   = "decision"   // the votes of the committee
+	NextSettlement = "settlement" // the transactions of its height
+	NextFinality   = "finality"   // of these transactions
 )
 
 // Progress is how far an intent has come, and what it waits for.
 type Progress struct {
 	Step    Step       `json:"step" enum:"held,proposed,decided,on_chain,final,dropped"`
-	Next    Awaited    `json:"next,omitempty" enum:"height,funds,buyer,decision,settlement,finality"`
-	Height  uint64     `json:"height,omitempty"`
+	Next    string     `json:"next,omitempty" enum:"height,funds,buyer,decision,settlement,finality"`
+	Height  uint64     `json:"height,omitempty"` // that has the intent, or the next that can take it
 	Expires int64      `json:"expires,omitempty"`
-	Funds   *Shortfall `json:"funds,omitempty"`
-	Chunks  int        `json:"chunks,omitempty"`
+	Funds   *Shortfall `json:"funds,omitempty"`  // nil unless funds are the reason to wait
+	Chunks  int        `json:"chunks,omitempty"` // of its height's settlement
 	Applied int        `json:"applied,omitempty"`
-	Members *Holders   `json:"members,omitempty"`
+	Members *Holders   `json:"members,omitempty"` // nil unless asked for
 }
 
 // Shortfall compares the amount that an intent needs with the amount that its wallet can spend.
 type Shortfall struct {
 	Mint  intent.Key `json:"mint"`
-	Needs Decimal    `json:"needs"`
-	Has   Decimal    `json:"has"`
+	Needs uint64     `json:"needs,string"`
+	Has   uint64     `json:"has,string"`
 }
 
 // Holders counts the members that have an intent.

@@ -39,7 +39,7 @@ type Header struct {
 	Bytes          uint64      `json:"bytes"`
 	OutcomeRoot    Digest      `json:"outcome_root"`
 	StateDigest    Digest      `json:"state_digest"`
-	CutNumber      Decimal     `json:"cut_number"`
+	CutNumber      uint64      `json:"cut_number,string"`
 	CutHash        Digest      `json:"cut_hash"`
 	SettlementHead Digest      `json:"settlement_head"`
 	Members        []Member    `json:"members,omitempty"`

@@ -39,6 +39,9 @@ type Sum netting.Int128
 // MarshalText implements encoding.TextMarshaler.
 func (n Sum) MarshalText() ([]byte, error) { return netting.Int128(n).Append(nil), nil }
 
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (n *Sum) UnmarshalText(b []byte) error { return (*netting.Int128)(n).UnmarshalText(b) }
+
 // String returns the sum in decimal.
 func (n Sum) String() string { return netting.Int128(n).String() }
 

@@ -19,7 +19,7 @@ func (s *StandingSession) Left() uint64 {
 		used = *s.ConfirmedUsed
 	}
 
-	return uint64(s.MaxVolume - min(s.MaxVolume, used))
+	return s.MaxVolume - min(s.MaxVolume, used)
 }
 
 // PendingStandingSession is an intent that opens or replaces a standing session and has not settled. Expires is the
@@ -28,13 +28,13 @@ type PendingStandingSession struct {
 	PendingSession
 	StandingTerms
 
-	Created  int64   `json:"created"`
-	Replaces Decimal `json:"replaces,omitempty"`
+	Created  int64  `json:"created"`
+	Replaces uint64 `json:"replaces,omitempty,string"`
 }
 
 // StandingTerms has the terms that a standing session adds to those of any session.
 type StandingTerms struct {
-	Nonce  Decimal       `json:"nonce"`
+	Nonce  uint64        `json:"nonce,string"`
 	Period intent.Period `json:"period,omitempty" enum:"minute,hour,day,week,month"`
 	Payees []intent.Key  `json:"payees,omitempty"`
 }

@@ -20,7 +20,7 @@ type Status struct {
 	Version     string        `json:"version"`
 	Network     string        `json:"network"`
 	NetworkHash intent.Hash   `json:"network_hash"`
-	Member      string        `json:"member,omitempty"`
+	Member      string        `json:"member,omitempty"` // the node's name, if it is a member
 	Voting      Voting        `json:"voting" enum:"voting,silent,observer"`
 	Height      uint64        `json:"height"`
 	Deciding    uint64        `json:"deciding"`
@@ -33,20 +33,20 @@ type Status struct {
 	Pool        int           `json:"pool"`
 	Peers       int           `json:"peers"`
 	Synced      bool          `json:"synced"`
-	Quorum      bool          `json:"quorum"`
-	Why         string        `json:"why,omitempty"`
+	Quorum      *bool         `json:"quorum,omitempty" required:"true"` // with the connected members
+	Why         string        `json:"why,omitempty"`                    // the reason why it is not synced, or does not vote
 	Changes     []Change      `json:"changes,omitempty"`
 	Successor   *Successor    `json:"successor,omitempty"`
 	Chain       StatusChain   `json:"chain"`
 	History     StatusHistory `json:"history"`
 
-	Settling *StatusSettling `json:"settling,omitempty"`
-	Window   *Window         `json:"window,omitempty"`
-	Voided   *Void           `json:"voided,omitempty"`
+	Settling *StatusSettling `json:"settling,omitempty"` // nil unless the node is a member
+	Window   *Window         `json:"window,omitempty"`   // nil on a network without one
+	Voided   *Void           `json:"voided,omitempty"`   // the latest void that the node has seen
 
 	Join *StatusJoin `json:"join,omitempty"`
 
-	StateDigest Digest `json:"state_digest"`
+	StateDigest string `json:"state_digest" pattern:"^[0-9a-f]{64}$"`
 	Started     int64  `json:"started"`
 	Time        int64  `json:"time"`
 
@@ -62,13 +62,13 @@ type StatusJoin struct {
 
 // StatusHistory has the settled heights that the node keeps, and the disk that they take.
 type StatusHistory struct {
-	First   uint64  `json:"first"`
-	Archive bool    `json:"archive"`
-	Used    Decimal `json:"used"`
-	Bound   Decimal `json:"bound"`
-	Limits  string  `json:"limits"`
+	First   uint64 `json:"first"` // the oldest height that it keeps
+	Archive bool   `json:"archive"`
+	Used    uint64 `json:"used,string"`  // bytes of the data directory
+	Bound   uint64 `json:"bound,string"` // bytes above which the oldest heights are deleted; 0: none
+	Limits  string `json:"limits"`
 
-	Snapshot       string `json:"snapshot,omitempty"`
+	Snapshot       string `json:"snapshot,omitempty"` // the CID of an archive's newest snapshot
 	SnapshotHeight uint64 `json:"snapshot_height,omitempty"`
 }
 
@@ -76,11 +76,11 @@ type StatusHistory struct {
 // read its fee payer's balance.
 type StatusSettling struct {
 	Payer    intent.Key `json:"payer"`
-	Lamports Decimal    `json:"lamports"`
+	Lamports uint64     `json:"lamports,string"` // what the fee payer has
 	Since    int64      `json:"since"`
-	Heights  uint64     `json:"heights"`
-	Spent    Decimal    `json:"spent"`
-	Lasts    int64      `json:"lasts,omitempty"`
+	Heights  uint64     `json:"heights"`         // settled since then, by any member
+	Spent    uint64     `json:"spent,string"`    // lamports
+	Lasts    int64      `json:"lasts,omitempty"` // seconds for which the lamports are enough; 0 until it is known
 	Earned   []Earning  `json:"earned"`
 }
 
@@ -89,15 +89,15 @@ type Earning struct {
 	Mint     intent.Key `json:"mint"`
 	Symbol   string     `json:"symbol"`
 	Decimals uint8      `json:"decimals"`
-	Amount   Sum        `json:"amount"`
+	Amount   string     `json:"amount" pattern:"^(0|-?[1-9][0-9]{0,38})$" example:"-1500000"`
 }
 
 // StatusChain is the node's view of the vault.
 type StatusChain struct {
-	Height uint64  `json:"height"`
-	Slot   uint64  `json:"slot"`
-	Time   int64   `json:"time"`
-	Events Decimal `json:"events"`
+	Height uint64 `json:"height"`
+	Slot   uint64 `json:"slot"`
+	Time   int64  `json:"time"`
+	Events uint64 `json:"events,string"`
 }
 
 // Stats has a node's counters since its start, and its sizes.
@@ -119,17 +119,17 @@ type PoolStats struct {
 
 // Traffic has the bytes that were sent and received over libp2p and bitswap.
 type Traffic struct {
-	BytesIn    Decimal `json:"bytes_in"`
-	BytesOut   Decimal `json:"bytes_out"`
-	BlocksIn   Decimal `json:"blocks_in"`
-	BlocksOut  Decimal `json:"blocks_out"`
-	Duplicates Decimal `json:"blocks_duplicate"`
+	BytesIn    uint64 `json:"bytes_in,string"`
+	BytesOut   uint64 `json:"bytes_out,string"`
+	BlocksIn   uint64 `json:"blocks_in,string"`
+	BlocksOut  uint64 `json:"blocks_out,string"`
+	Duplicates uint64 `json:"blocks_duplicate,string"`
 }
 
 // Disk has the space that the node uses, and the free space.
 type Disk struct {
-	Used Decimal `json:"used"`
-	Free Decimal `json:"free"`
+	Used uint64 `json:"used,string"`
+	Free uint64 `json:"free,string"`
 }
 
 // A HealthState is the state of a node's health, or of a part of it.

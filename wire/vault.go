@@ -40,13 +40,13 @@ type VaultDraft struct {
 	Move            string  `json:"move" enum:"open,deposit,request,cancel,withdraw,close"`
 	Transaction     []byte  `json:"transaction"`
 	Entry           *uint32 `json:"entry,omitempty"`
-	Cost            Decimal `json:"cost"`
-	PriorityFee     Decimal `json:"priority_fee,omitempty"`
+	Cost            uint64  `json:"cost,string"`
+	PriorityFee     uint64  `json:"priority_fee,omitempty,string"`
 	LastValidHeight uint64  `json:"last_valid_height,omitempty"`
 
 	// Requested is what the entry or item has requested before this transaction. It is nil unless
 	// the move is a request, a cancellation or a withdrawal.
-	Requested *Decimal `json:"requested,omitempty"`
+	Requested *uint64 `json:"requested,omitempty,string"`
 }
 
 // VaultSigned is a signed transaction.
@@ -54,27 +54,25 @@ type VaultSigned struct {
 	Transaction []byte `json:"transaction"`
 }
 
-// A MoveState is how far a transaction with the vault has come: unseen, failed, or the cluster's own word.
-type MoveState string
-
-// The states that the cluster has no word for.
+// The states of a transaction with the vault that the cluster has no word for.
 const (
-	MoveUnseen MoveState = "unseen"
-	MoveFailed MoveState = "failed"
+	MoveUnseen = "unseen"
+	MoveFailed = "failed"
 )
 
 // VaultSent is the state of a transaction that was passed on.
 type VaultSent struct {
-	Signature string    `json:"signature"`
-	State     MoveState `json:"state" enum:"unseen,processed,confirmed,finalized,failed"`
-	Detail    string    `json:"detail,omitempty"`
-	Expired   bool      `json:"expired,omitempty"`
+	Signature string `json:"signature"`
+	State     string `json:"state" enum:"unseen,processed,confirmed,finalized,failed"`
+	Detail    string `json:"detail,omitempty"`
+	// Expired is set if the transaction failed because it never ran, so a new draft is safe to sign.
+	Expired bool `json:"expired,omitempty"`
 }
 
 // VaultWallet has a wallet's funds on chain, apart from its balances in the network.
 type VaultWallet struct {
 	Wallet   intent.Key   `json:"wallet"`
-	Lamports Decimal      `json:"lamports"`
+	Lamports uint64       `json:"lamports,string"`
 	Mints    []VaultFunds `json:"mints"`
 
 	// OfVault is set if the address is the vault's program or one of its accounts, and so must not be paid.
@@ -98,7 +96,7 @@ type UnfinishedHeight struct {
 type VaultFunds struct {
 	Mint       intent.Key  `json:"mint"`
 	Symbol     string      `json:"symbol"`
-	Tokens     Decimal     `json:"tokens"`
+	Tokens     uint64      `json:"tokens,string"`
 	Entry      *VaultEntry `json:"entry,omitempty"`
 	Withdrawal *Withdrawal `json:"withdrawal,omitempty"`
 }
@@ -106,9 +104,9 @@ type VaultFunds struct {
 // VaultEntry is a wallet's entry of one mint as the chain has it.
 type VaultEntry struct {
 	Number  uint32     `json:"number"`
-	Holds   Decimal    `json:"holds"`
+	Holds   uint64     `json:"holds,string"`
 	Payer   intent.Key `json:"payer"`
-	Rent    Decimal    `json:"rent"`
+	Rent    uint64     `json:"rent,string"`
 	Closing bool       `json:"closing,omitempty"`
 	Ready   bool       `json:"ready,omitempty"`
 
@@ -124,21 +122,22 @@ type VaultItems struct {
 // VaultItem is a token of supply one that a wallet has.
 type VaultItem struct {
 	Mint       intent.Key  `json:"mint"`
-	Item       string      `json:"item"`
-	Name       string      `json:"name,omitempty"`
-	InVault    bool        `json:"in_vault"`
+	Item       string      `json:"item"`           // its name in intents
+	Name       string      `json:"name,omitempty"` // from the mint's metadata, which anyone can choose
+	InVault    bool        `json:"in_vault"`       // false: it is in the wallet's token account
 	Withdrawal *Withdrawal `json:"withdrawal,omitempty"`
-	URI        string      `json:"uri,omitempty"`
+	URI        string      `json:"uri,omitempty"` // of the token's JSON, which its creator chooses
 }
 
-// Withdrawal is how far a requested withdrawal is.
+// Withdrawal is how far a requested withdrawal is. Times are unix seconds.
 type Withdrawal struct {
-	Amount   Decimal `json:"amount"`
-	Ready    bool    `json:"ready"`
-	Time     uint64  `json:"time,omitempty"`
-	Now      int64   `json:"now"`
-	Expected uint64  `json:"expected,omitempty"`
+	Amount   uint64 `json:"amount,string"` // that can be taken, in base units
+	Ready    bool   `json:"ready"`
+	Time     uint64 `json:"time,omitempty"`
+	Now      int64  `json:"now"`                // the cluster's time when the node looked
+	Expected uint64 `json:"expected,omitempty"` // when it can normally be taken while the network runs
 
+	// Acknowledged is set once no quorum can debit what is requested.
 	Acknowledged bool `json:"acknowledged,omitempty"`
 }
 
@@ -150,7 +149,7 @@ type VaultEvents struct {
 
 // A VaultEvent is one link of the chain of hashes that ends in the vault's account.
 type VaultEvent struct {
-	Number       Decimal  `json:"number"`
+	Number       uint64   `json:"number,string"`
 	Kind         string   `json:"kind"`
 	Slot         uint64   `json:"slot"`
 	Event        Hex      `json:"event"`

@@ -326,7 +326,7 @@ func (t *Trader) checkSession(w *Wallet, b *Bid, cost uint64) error {
 	closing := max(time.Now().Unix(), b.Lot.Ends)
 	sale := closing + t.window() + 2
 
-	for _, s := range w.allSessions() {
+	for _, s := range allSessions(w) {
 		switch {
 		case s.Key != b.Signer || s.Mint != b.Lot.Mint:
 		case s.Revoke != "" || !slices.Contains(s.Actions, "buy") || s.Expires <= sale:

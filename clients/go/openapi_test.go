@@ -50,7 +50,7 @@ func document(t *testing.T) map[string]*schema {
 	return doc.Components.Schemas
 }
 
-// pairs maps each type of the client to its schema, and to the properties of the schema that the client leaves out on purpose.
+// pairs maps each schema whose type the client declares itself to that type, and to the properties that it leaves out.
 func pairs() map[string]struct {
 	value   any
 	omitted []string
@@ -60,59 +60,21 @@ func pairs() map[string]struct {
 		omitted []string
 	}
 
-	ofNetwork := strings.Fields("bootstrap chain epochs fee_bps fee_owner max_age parameters time")
-
 	return map[string]pair{
-		"Result":          {client.Result{}, nil},
-		"IntentStatus":    {client.IntentStatus{}, []string{"received"}},
-		"Why":             {client.Reason{}, nil},
-		"Progress":        {client.Progress{}, nil},
-		"Shortfall":       {client.Shortfall{}, nil},
-		"Holders":         {client.Holders{}, nil},
-		"Acceptance":      {client.Acceptance{}, nil},
-		"Transactions":    {client.Settlement{}, nil},
-		"Nonce":           {client.Nonce{}, []string{"sign_in"}},
-		"Entry":           {client.Account{}, nil},
-		"Wallet":          {client.Wallet{}, []string{"next"}},
-		"Session":         {client.Session{}, nil},
-		"Status":          {client.Status{}, []string{"deciding", "epoch", "generation", "network_hash", "phase", "started", "time"}},
-		"StatusHistory":   {client.StatusHistory{}, nil},
-		"StatusJoin":      {client.StatusJoin{}, nil},
-		"StatusSettling":  {client.StatusSettling{}, nil},
-		"Earning":         {client.Earning{}, nil},
-		"Change":          {client.MemberChange{}, nil},
-		"Member":          {client.Member{}, nil},
-		"Successor":       {client.Successor{}, nil},
-		"Stated":          {client.Stated{}, nil},
-		"Network":         {client.Network{}, ofNetwork},
-		"Window":          {client.Window{}, nil},
-		"Evidence":        {client.Evidence{}, nil},
-		"Round":           {client.Round{}, []string{"decided"}},
-		"Health":          {client.Health{}, nil},
-		"Check":           {client.Check{}, nil},
-		"Problem":         {client.Problem{}, nil},
-		"Peers":           {client.Peers{}, nil},
-		"Peer":            {client.Peer{}, nil},
-		"Bootstrap":       {client.Bootstrap{}, nil},
-		"Statement":       {client.Statement{}, nil},
-		"StatementLine":   {client.StatementLine{}, nil},
-		"StatementIntent": {client.StatementIntent{}, nil},
-		"History":         {client.History{}, nil},
-		"Happening":       {client.Happening{}, nil},
-		"Item":            {client.Item{}, nil},
-		"ItemOwner":       {client.ItemOwner{}, nil},
-		"Asks":            {client.Asks{}, nil},
-		"OpenAsk":         {client.OpenAsk{}, nil},
-		"VaultMove":       {client.VaultMove{}, nil},
-		"VaultDraft":      {client.VaultDraft{}, nil},
-		"VaultSent":       {client.VaultSent{}, nil},
-		"VaultItem":       {client.VaultItem{}, nil},
-		"Withdrawal":      {client.Withdrawal{}, nil},
+		"IntentStatus": {client.IntentStatus{}, []string{"received"}},
+		"Acceptance":   {client.Acceptance{}, nil},
+		"Round":        {client.Round{}, []string{"decided"}},
+		"Problem":      {client.Problem{}, nil},
+		"History":      {client.History{}, nil},
+		"Asks":         {client.Asks{}, nil},
+		"OpenAsk":      {client.OpenAsk{}, nil},
+		"VaultMove":    {client.VaultMove{}, nil},
+		"VaultDraft":   {client.VaultDraft{}, nil},
 	}
 }
 
-// TestTypesAreThoseOfTheOpenAPIDocument compares every type of the client with its schema, field by field in both directions:
-// names, JSON types, and which fields may be absent.
+// TestTypesAreThoseOfTheOpenAPIDocument compares the types that the client does not share with the server with
+// their schemas, field by field in both directions: names, JSON types, and which fields may be absent.
 func TestTypesAreThoseOfTheOpenAPIDocument(t *testing.T) {
 	schemas := document(t)
 	for name, p := range pairs() {

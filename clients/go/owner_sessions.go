@@ -60,7 +60,7 @@ func (o *Owner) readKey(ctx context.Context, draft *intent.Intent) (*keyState, e
 	}
 
 	return &keyState{
-		listed: w.allSessions(), opens: ofKind(intent.Session), revokes: ofKind(intent.Revoke), budgeted: budgeted,
+		listed: allSessions(w), opens: ofKind(intent.Session), revokes: ofKind(intent.Revoke), budgeted: budgeted,
 		unreadable: err,
 	}, nil
 }

@@ -21,25 +21,10 @@ const (
 )
 
 // Progress is how far an intent has come, as a node tells it.
-type Progress struct {
-	// Step is the last one that is done: held, proposed, decided, on_chain, final, or dropped.
-	Step Step `json:"step"`
-	// Next names the condition that the intent waits for: height, funds, buyer, decision, settlement or finality; "" at the end.
-	Next    string     `json:"next,omitempty"`
-	Height  uint64     `json:"height,omitempty"`  // that has the intent, or the next that can take it
-	Expires int64      `json:"expires,omitempty"` // unix seconds
-	Funds   *Shortfall `json:"funds,omitempty"`   // nil where funds are not the reason to wait
-	Chunks  int        `json:"chunks,omitempty"`  // chunks of its height's settlement
-	Applied int        `json:"applied,omitempty"` // of them
-	Members *Holders   `json:"members,omitempty"` // nil unless asked for
-}
+type Progress = wire.Progress
 
 // Shortfall compares the amount that an intent needs with the amount that its wallet can spend, in base units.
-type Shortfall struct {
-	Mint  intent.Key `json:"mint"`
-	Needs uint64     `json:"needs,string"`
-	Has   uint64     `json:"has,string"`
-}
+type Shortfall = wire.Shortfall
 
 // Holders counts the members that have an intent, those that answered, and all.
 type Holders = wire.Holders

@@ -49,7 +49,7 @@ func (c *Client) listsAsConfirmed(ctx context.Context, f *network.File, s *Inten
 
 	w, err := c.Wallet(ctx, i.From)
 
-	return err == nil && slices.ContainsFunc(w.allSessions(), func(x listedSession) bool {
+	return err == nil && slices.ContainsFunc(allSessions(w), func(x listedSession) bool {
 		return x.Confirmed && x.Key == *i.To && x.Mint == *i.Mint &&
 			x.MaxVolume == i.MaxVolume && x.Expires == i.SessionEnd()
 	})

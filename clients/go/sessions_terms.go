@@ -15,18 +15,14 @@ type listedSession struct {
 }
 
 // allSessions returns a wallet's ordinary and standing sessions.
-func (w *Wallet) allSessions() []listedSession {
+func allSessions(w *Wallet) []listedSession {
 	all := make([]listedSession, 0, len(w.Sessions)+len(w.StandingSessions))
 	for _, s := range w.Sessions {
 		all = append(all, listedSession{Session: s})
 	}
 
 	for _, s := range w.StandingSessions {
-		all = append(all, listedSession{standing: &s, Session: Session{
-			Key: s.Key, Mint: s.Mint, Symbol: s.Symbol, MaxVolume: uint64(s.MaxVolume), Used: uint64(s.Used),
-			Expires: s.Expires, Actions: s.Actions, ConfirmedUsed: (*uint64)(s.ConfirmedUsed), Confirmed: s.Confirmed,
-			Revoke: s.Revoke, BidsAfter: s.BidsAfter,
-		}})
+		all = append(all, listedSession{standing: &s, Session: s.Session})
 	}
 
 	return all

@@ -8,51 +8,17 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A Statement is a wallet's statement of a settled height.
-type Statement struct {
-	Wallet   intent.Key        `json:"wallet"`
-	Height   uint64            `json:"height"`
-	Time     int64             `json:"time"` // the header's, unix seconds
-	Batch    string            `json:"batch"`
-	Balances []StatementLine   `json:"balances"`
-	Gained   []string          `json:"gained"` // items
-	Given    []string          `json:"given"`  // items
-	Intents  []StatementIntent `json:"intents"`
-	Next     string            `json:"next,omitempty"` // cursor of a page; empty in a whole statement
-}
+type Statement = wire.Statement
 
-// A StatementLine shows how a height changed a wallet's balance of one mint, in base units: Opening = Before + Deposited - Withdrawn,
-// and Closing = Opening + In - Out. Sums may exceed 64 bits, so they stay decimal strings.
-type StatementLine struct {
-	Mint      intent.Key `json:"mint"`
-	Symbol    string     `json:"symbol"`
-	Before    uint64     `json:"before,string"`
-	Deposited string     `json:"deposited"`
-	Withdrawn string     `json:"withdrawn"`
-	Opening   uint64     `json:"opening,string"`
-	In        string     `json:"in"`
-	Out       string     `json:"out"`
-	Landing   string     `json:"landing,omitempty"` // earned for landing the height before, part of In; the fee owner pays it, below 0 and part of Out
-	Delta     string     `json:"delta"`
-	Closing   uint64     `json:"closing,string"`
-}
+// A StatementLine shows how a height changed a wallet's balance of one mint, in base units.
+type StatementLine = wire.StatementLine
 
 // A StatementIntent is an intent of a height from the wallet's point of view.
-type StatementIntent struct {
-	ID           intent.ID   `json:"id"`
-	Kind         string      `json:"kind"`
-	Direction    string      `json:"direction"` // out, in, fee, none
-	Mint         *intent.Key `json:"mint,omitempty"`
-	Symbol       string      `json:"symbol,omitempty"`
-	Amount       string      `json:"amount,omitempty"`
-	Fee          string      `json:"fee,omitempty"`
-	Counterparty *intent.Key `json:"counterparty,omitempty"`
-	Item         string      `json:"item,omitempty"`
-	Quantity     string      `json:"quantity,omitempty"`
-	Memo         string      `json:"memo,omitempty"`
-}
+type StatementIntent = wire.StatementIntent
 
 // statementPage is the longest page that a node serves.
 const statementPage = 200

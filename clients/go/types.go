@@ -6,7 +6,6 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/lifecycle"
 	"github.com/phantom-paradox/paradox/netting"
-	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -64,50 +63,13 @@ type IntentStatus struct {
 }
 
 // Nonce has the next nonce that a wallet's signing key may use.
-type Nonce struct {
-	Wallet intent.Key `json:"wallet"`
-	Signer intent.Key `json:"signer"`
-	Next   uint64     `json:"next,string"`
-	Floor  uint64     `json:"floor,string"`
-	// Taken has one digit per nonce from Next on, which is 1 if the nonce is in use. Those beyond it are free.
-	Taken string `json:"taken,omitempty"`
-}
+type Nonce = wire.Nonce
 
 // Account is a wallet's account of one mint.
-type Account struct {
-	Mint      intent.Key `json:"mint"`
-	Symbol    string     `json:"symbol"`
-	Number    uint32     `json:"number"`
-	Balance   uint64     `json:"balance,string"`
-	Requested uint64     `json:"requested,string"`
-	Spendable uint64     `json:"spendable,string"`
-	// Confirmed is what is spendable after all confirmed intents. It is nil without a window.
-	Confirmed *uint64 `json:"confirmed,omitempty,string"`
-}
+type Account = wire.Entry
 
 // Wallet is the state of a wallet at a node.
-type Wallet struct {
-	Wallet  intent.Key `json:"wallet"`
-	Entries []Account  `json:"entries"`
-	Items   []string   `json:"items"`
-	// Sessions are the live ordinary ones.
-	Sessions []Session `json:"sessions"`
-	// Pending are the intents of the wallet that are not decided, at most 200.
-	Pending []intent.ID `json:"pending"`
-	Height  uint64      `json:"height"`
-
-	// PendingSessions are the unsettled intents that open sessions.
-	PendingSessions []PendingSession `json:"pending_sessions,omitzero"`
-	// StandingSessions are the live budgets, and PendingStandingSessions the unsettled intents that open or change one.
-	StandingSessions        []StandingSession        `json:"standing_sessions,omitempty"`
-	PendingStandingSessions []PendingStandingSession `json:"pending_standing_sessions,omitempty"`
-	// PendingRevokes are the unsettled revokes.
-	PendingRevokes []intent.ID `json:"pending_revokes,omitempty"`
-	// ConfirmedItems is Items after all confirmed sales and purchases. It is nil in a network without a window.
-	ConfirmedItems []string `json:"confirmed_items,omitzero"`
-	// Issued is the number of items that the wallet has issued.
-	Issued uint64 `json:"issued,omitempty"`
-}
+type Wallet = wire.Wallet
 
 // PendingSession is an intent that opens a session and has not settled.
 type PendingSession = wire.PendingSession
@@ -119,24 +81,7 @@ type StandingSession = wire.StandingSession
 type PendingStandingSession = wire.PendingStandingSession
 
 // Session lets a key spend for a wallet.
-type Session struct {
-	Key       intent.Key      `json:"key"`
-	Mint      intent.Key      `json:"mint"`
-	Symbol    string          `json:"symbol"`
-	MaxVolume uint64          `json:"max_volume,string"`
-	Used      uint64          `json:"used,string"`
-	Expires   int64           `json:"expires"`
-	Actions   []intent.Action `json:"actions"`
-
-	// ConfirmedUsed is Used with the confirmed payments of the open window. It is nil without a window.
-	ConfirmedUsed *uint64 `json:"confirmed_used,string,omitempty"`
-	// Confirmed is true if the session signs although it is not settled yet, as it can with prompt_sessions.
-	Confirmed bool `json:"confirmed,omitempty"`
-	// Revoke is set while the wallet's revoke of the key is not settled.
-	Revoke wire.RevokeState `json:"revoke,omitempty"`
-	// BidsAfter is the time after which the key's bids must be signed, since its earlier session ended then.
-	BidsAfter int64 `json:"bids_after,omitempty"`
-}
+type Session = wire.Session
 
 // Voting is a node's role in the committee's votes.
 type Voting = wire.Voting
@@ -149,55 +94,10 @@ const (
 )
 
 // Status is an overview of a node.
-type Status struct {
-	Version string `json:"version"`
-	Network string `json:"network"`
-	Member  string `json:"member,omitempty"` // name of the member that the node is
-	Voting  Voting `json:"voting"`
-	Why     string `json:"why,omitempty"` // reason why it is not synced or does not vote
-	Height  uint64 `json:"height"`
-	View    uint32 `json:"view"`
-	Leader  string `json:"leader"`
-	// LeaderName is the leader's in the network file.
-	LeaderName string `json:"leader_name,omitempty"`
-	Pool       int    `json:"pool"`
-	Peers      int    `json:"peers"`
-	Synced     bool   `json:"synced"`
-	Quorum     *bool  `json:"quorum,omitempty"` // it and the members that it is connected to are a quorum
-	Chain      struct {
-		Height uint64 `json:"height"`
-		Slot   uint64 `json:"slot"`
-		Time   int64  `json:"time"` // of the slot, unix seconds
-		Events uint64 `json:"events,string"`
-	} `json:"chain"`
-	History     StatusHistory `json:"history"`
-	StateDigest string        `json:"state_digest"`
-	// Settling has a member's costs and earnings from landing settlements; nil at other nodes.
-	Settling *StatusSettling `json:"settling,omitempty"`
-	// Join has the ways to join the network, if the node's operator offers some.
-	Join *StatusJoin `json:"join,omitempty"`
-	// Changes are changes of the members that operators have approved and the committee has not decided.
-	Changes []MemberChange `json:"changes,omitempty"`
-	// PendingAmendments are the amendments that operators have approved and the committee has not adopted.
-	PendingAmendments []PendingAmendment `json:"pending_amendments,omitempty"`
-	// Successor is the network to which wallets should move; nil if none is announced.
-	Successor *Successor `json:"successor,omitempty"`
-	// Window is nil on a network without one.
-	Window *Window `json:"window,omitempty"`
-	// Voided is the latest void that the node has seen, or nil.
-	Voided *Void `json:"voided,omitempty"`
-}
+type Status = wire.Status
 
 // Successor is the network that succeeds a node's, as the committee has announced it.
-type Successor struct {
-	Name   string      `json:"name"`
-	Hash   intent.Hash `json:"hash"`
-	URL    string      `json:"url"`   // of its network file, whose hash is to be checked
-	Since  int64       `json:"since"` // unix seconds from which wallets should move
-	Weight uint32      `json:"weight"`
-	// Statements are the operators' signed statements, in hex: package succession verifies them.
-	Statements []string `json:"statements"`
-}
+type Successor = wire.Successor
 
 // Stated tells which operators have made the same statement on the successor.
 type Stated = wire.Stated
@@ -206,102 +106,31 @@ type Stated = wire.Stated
 type StatusJoin = wire.StatusJoin
 
 // StatusSettling has a member's costs and earnings from landing settlements since a given time.
-type StatusSettling struct {
-	Payer    intent.Key `json:"payer"`
-	Lamports uint64     `json:"lamports,string"` // what the fee payer has
-	Since    int64      `json:"since"`           // unix seconds
-	Heights  uint64     `json:"heights"`         // settled since then, by any member
-	Spent    uint64     `json:"spent,string"`    // lamports
-	Lasts    int64      `json:"lasts,omitempty"` // seconds for which the lamports are enough; 0 until it is known
-	Earned   []Earning  `json:"earned"`
-}
+type StatusSettling = wire.StatusSettling
 
 // An Earning is a member's income in one mint, in base units.
-type Earning struct {
-	Mint     intent.Key `json:"mint"`
-	Symbol   string     `json:"symbol"`
-	Decimals uint8      `json:"decimals"`
-	Amount   string     `json:"amount"`
-}
+type Earning = wire.Earning
 
 // StatusHistory describes the settled heights that a node retains.
-type StatusHistory struct {
-	First   uint64 `json:"first"`        // the oldest height that it keeps
-	Archive bool   `json:"archive"`      // it keeps all heights, for others too
-	Used    uint64 `json:"used,string"`  // bytes of the data directory
-	Bound   uint64 `json:"bound,string"` // bytes above which the oldest heights are deleted; 0: none
-	Limits  string `json:"limits"`       // the operator's bounds, for people
-
-	Snapshot       string `json:"snapshot,omitempty"`        // the CID of an archive's newest snapshot on IPFS
-	SnapshotHeight uint64 `json:"snapshot_height,omitempty"` // the height of that snapshot
-}
+type StatusHistory = wire.StatusHistory
 
 // MemberChange is a pending change of the members that at least one operator has approved.
-type MemberChange struct {
-	ID        string   `json:"id"`
-	Action    string   `json:"action"` // admit, remove
-	Member    Member   `json:"member"`
-	Epoch     uint32   `json:"epoch"`
-	Approved  []string `json:"approved"` // names
-	Weight    uint32   `json:"weight"`
-	Threshold uint32   `json:"threshold"` // a quorum weighs more
-	Own       bool     `json:"own"`
-	Expires   int64    `json:"expires"`
-	// WaitsFor has the names of the missing nodes without which the change cannot be made.
-	WaitsFor []string `json:"waits_for,omitempty"`
-}
+type MemberChange = wire.Change
 
 // Member is a node with a vote.
-type Member struct {
-	Name   string         `json:"name"`
-	Key    intent.Key     `json:"key"`
-	VRF    network.VRFKey `json:"vrf"`
-	Weight uint16         `json:"weight"`
-}
+type Member = wire.Member
 
 // Network is the network as the node knows it.
-type Network struct {
-	Name      string         `json:"name"`
-	Hash      intent.Hash    `json:"hash"`
-	Mints     []intent.Mint  `json:"mints"`
-	Members   []Member       `json:"members"`
-	Threshold uint32         `json:"threshold"`
-	Epoch     uint32         `json:"epoch"`
-	Changes   []MemberChange `json:"changes,omitempty"`
-	Successor *Successor     `json:"successor,omitempty"`
-	// Roll says who is absent. It is nil unless the node is a member.
-	Roll *wire.Roll `json:"roll,omitempty"`
-	// Amendments are the adopted amendments, oldest first. Nothing proves them.
-	Amendments []network.Adoption `json:"amendments,omitempty"`
-	// PendingAmendments wait for approvals.
-	PendingAmendments []PendingAmendment `json:"pending_amendments,omitempty"`
-}
+type Network = wire.Network
 
 // PendingAmendment is an amendment that at least one operator has approved.
 type PendingAmendment = wire.PendingAmendment
 
 // Approved has everything that waits for approvals, after a node has recorded one.
-type Approved struct {
-	Changes           []MemberChange     `json:"changes"`
-	PendingAmendments []PendingAmendment `json:"pending_amendments,omitempty"`
-}
+type Approved = wire.Approved
 
 // Evidence is two votes of one member that an honest member never casts together.
-type Evidence struct {
-	Member     intent.Key `json:"member"`
-	Name       string     `json:"name,omitempty"`
-	Height     uint64     `json:"height"`
-	Epoch      uint32     `json:"epoch"`
-	Generation uint32     `json:"generation"`
-	Slice      uint32     `json:"slice,omitempty"`
-	Votes      []struct {
-		Kind   string `json:"kind"`
-		View   uint32 `json:"view"`
-		Digest string `json:"digest"`
-		Sig    string `json:"sig"`
-	} `json:"votes"`
-	Proof string `json:"proof"` // hex of both votes as they travel
-}
+type Evidence = wire.Evidence
 
 // Stage is how far the settlement of a height is.
 type Stage = lifecycle.Stage

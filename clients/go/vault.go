@@ -9,16 +9,17 @@ import (
 	"net/url"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // The moves of a wallet with the vault.
 const (
-	MoveOpen     = "open" // opens an entry for any wallet, which can then be paid
-	MoveDeposit  = "deposit"
-	MoveRequest  = "request"
-	MoveCancel   = "cancel"
-	MoveWithdraw = "withdraw"
-	MoveClose    = "close" // closes the wallet's entry, of which it has requested 2^64-1 base units
+	MoveOpen     = wire.MoveOpen // opens an entry for any wallet, which can then be paid
+	MoveDeposit  = wire.MoveDeposit
+	MoveRequest  = wire.MoveRequest
+	MoveCancel   = wire.MoveCancel
+	MoveWithdraw = wire.MoveWithdraw
+	MoveClose    = wire.MoveClose // closes the wallet's entry, of which it has requested 2^64-1 base units
 )
 
 // A VaultMove is a wallet's request for an operation on the vault. The wallet signs the transaction.
@@ -48,43 +49,17 @@ type VaultDraft struct {
 }
 
 // VaultSent is how far a transaction with the vault has come: unseen, processed, confirmed, finalized or failed.
-type VaultSent struct {
-	Signature string `json:"signature"`
-	State     string `json:"state"`
-	Detail    string `json:"detail,omitempty"`
-
-	// Expired is set if the transaction failed because it never ran, so a new draft is safe to sign.
-	Expired bool `json:"expired,omitempty"`
-}
+type VaultSent = wire.VaultSent
 
 // A VaultItem is a token of supply one that a wallet has.
-type VaultItem struct {
-	Mint       intent.Key  `json:"mint"`
-	Item       string      `json:"item"`           // its name in intents, by which it can be sold once it is in the vault
-	Name       string      `json:"name,omitempty"` // what the mint's own metadata calls it; anyone can give any name to a token
-	InVault    bool        `json:"in_vault"`       // false: it is in the wallet's token account
-	Withdrawal *Withdrawal `json:"withdrawal,omitempty"`
-	URI        string      `json:"uri,omitempty"` // URI is the address of the token's JSON, which its creator chooses.
-}
+type VaultItem = wire.VaultItem
 
 // A Withdrawal is how far a requested withdrawal is. Times are unix seconds.
-type Withdrawal struct {
-	Amount uint64 `json:"amount,string"` // that can be taken, in base units
-	Ready  bool   `json:"ready"`         // it can be taken now
-	Time   uint64 `json:"time,omitempty"`
-	Now    int64  `json:"now"` // the cluster's time when the node looked
-
-	// Expected is the time by which it can normally be taken while the network runs.
-	Expected uint64 `json:"expected,omitempty"`
-	// Acknowledged is set once no quorum can debit what is requested.
-	Acknowledged bool `json:"acknowledged,omitempty"`
-}
+type Withdrawal = wire.Withdrawal
 
 // VaultItems returns the items that a wallet can deposit, and those that it has in the vault, at most 100.
 func (c *Client) VaultItems(ctx context.Context, wallet intent.Key) ([]VaultItem, error) {
-	list, err := get[struct {
-		Items []VaultItem `json:"items"`
-	}](ctx, c, "/api/vault/wallets/"+wallet.String()+"/items")
+	list, err := get[wire.VaultItems](ctx, c, "/api/vault/wallets/"+wallet.String()+"/items")
 	if err != nil {
 		return nil, err
 	}

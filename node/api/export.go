@@ -138,7 +138,7 @@ func (s *Server) pause(ctx context.Context, wait time.Duration) error {
 
 func (s *Server) movement(x *wire.Happening) spreadsheet.Movement {
 	m := spreadsheet.Movement{Time: x.Time, Height: x.Height, State: string(x.State),
-		Kind: cmp.Or(string(x.Kind), x.Event), Out: x.Direction == wire.Outward,
+		Kind: cmp.Or(x.Kind, x.Event), Out: x.Direction == wire.Outward,
 		Fee: (*uint64)(x.Fee), Balance: (*uint64)(x.Balance), Item: x.Item, Memo: x.Memo, Transaction: x.Transaction}
 	if x.Estimated {
 		m.Time = 0 // A sheet has no mark for a time that can change.

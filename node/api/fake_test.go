@@ -12,6 +12,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/api/pages"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -225,7 +226,7 @@ func (f *fake) History(_ context.Context, _ intent.Key, filter wire.HistoryFilte
 	f.history = filter
 	f.mu.Unlock()
 	id := idOf(f.t, pay(f.t, 7))
-	n, entry, amount, balance := wire.Decimal(12), uint32(3), wire.Decimal(500), wire.Decimal(1500)
+	n, entry, amount, balance := uint64(12), uint32(3), uint64(500), uint64(1500)
 	_, other := testWallet(2)
 	return answerOf(f, &wire.History{History: []wire.Happening{
 		{Type: "intent", State: wire.Settled, Time: testTime, ID: &id, Kind: intent.Pay, Height: 7, Slot: 99,
@@ -258,7 +259,7 @@ func (f *fake) Movements(_ context.Context, height uint64, key intent.Key) ([]wi
 	if _, payee := testWallet(1); height != 7 || key != payee {
 		return nil, nil
 	}
-	amount := wire.Decimal(500)
+	amount := uint64(500)
 	return []wire.StatementIntent{{ID: idOf(f.t, pay(f.t, 7)), Kind: intent.Pay, Direction: wire.Inward, Mint: &testMint,
 		Amount: &amount, Memo: "order 12"}}, nil
 }
@@ -267,7 +268,7 @@ func (f *fake) Item(_ context.Context, item string, p wire.Page) (*wire.Item, er
 	f.page(p)
 	issuer, _, _ := intent.ItemIssuer(item)
 	_, owner := testWallet(2)
-	id, price := idOf(f.t, pay(f.t, 7)), wire.Decimal(90_000_000)
+	id, price := idOf(f.t, pay(f.t, 7)), uint64(90_000_000)
 	return answerOf(f, &wire.Item{Item: item, Issuer: issuer, Owner: owner,
 		History: []wire.ItemOwner{{Height: 7, Owner: owner, Time: testTime, ID: &id, From: &issuer, Mint: &testMint,
 			Price: &price}, {Height: 3, Owner: issuer}}})
@@ -313,7 +314,8 @@ func (f *fake) Status(context.Context) (*wire.Status, error) {
 		Voting: "voting", Height: 7, Deciding: 8, View: 1,
 		Leader: leader.String(), LeaderName: "<img src=x onerror=alert(1)>", Phase: "prepare", Pool: 3, Peers: 1,
 		Synced: true, Why: "", Chain: wire.StatusChain{Height: 6, Slot: 99, Time: testTime, Events: 12},
-		Successor: sampleSuccessor(), StateDigest: wire.Digest{1}, Started: testTime - 60, Time: testTime})
+		Successor: sampleSuccessor(), StateDigest: intent.Hash{1}.Hex(), Started: testTime - 60, Time: testTime,
+		Quorum: new(false)})
 }
 
 func (f *fake) Stats(context.Context) (*wire.Stats, error) {
@@ -365,7 +367,7 @@ func (f *fake) publish(e wire.Event) {
 
 func sampleMember() wire.Member {
 	_, key := testWallet(4)
-	return wire.Member{Name: "alice", Key: key, VRF: wire.Hex{2, 3}, Weight: 1}
+	return wire.Member{Name: "alice", Key: key, VRF: network.VRFKey{2, 3}, Weight: 1}
 }
 
 func sampleHeader() wire.Header {
@@ -429,13 +431,13 @@ func (f *fake) NameSuccessor(_ context.Context, statement []byte) (*wire.Stated,
 
 func sampleSuccessor() *wire.Successor {
 	return &wire.Successor{Name: "test-2", Hash: intent.Hash{2}, URL: "https://example.org/test-2.json", Since: testTime,
-		Weight: 3, Statements: []wire.Hex{{1}, {2}, {3}}}
+		Weight: 3, Statements: []string{"01", "02", "03"}}
 }
 
 func sampleChanges() []wire.Change {
 	_, key := testWallet(5)
-	return []wire.Change{{ID: wire.Digest{4}, Action: "admit",
-		Member: wire.Member{Name: "m5", Key: key, VRF: wire.Hex{2, 3}, Weight: 1}, Epoch: 1,
+	return []wire.Change{{ID: intent.Hash{4}.Hex(), Action: "admit",
+		Member: wire.Member{Name: "m5", Key: key, VRF: network.VRFKey{2, 3}, Weight: 1}, Epoch: 1,
 		Approved: []string{"m1"}, Weight: 1, Threshold: 2, Own: true, Expires: testTime + 60}}
 }
 
@@ -449,7 +451,7 @@ func (f *fake) Evidence(context.Context) (*wire.EvidenceList, error) {
 func (f *fake) Statement(_ context.Context, height uint64, key intent.Key, p wire.Page) (*wire.Statement, error) {
 	f.page(p)
 	_, other := testWallet(2)
-	amount, fee := wire.Decimal(2_000_000), wire.Decimal(2_000)
+	amount, fee := uint64(2_000_000), uint64(2_000)
 	return answerOf(f, &wire.Statement{Wallet: key, Height: height, Time: testTime + 2, Batch: "bafyreibatch",
 		Balances: []wire.StatementLine{{Mint: testMint, Symbol: "USDC", Before: 10_000_000,
 			Deposited: wire.Sum(netting.FromUint64(5)), Withdrawn: wire.Sum(netting.FromUint64(3)), Opening: 10_000_002,

@@ -16,7 +16,6 @@ import (
 	"github.com/phantom-paradox/paradox/internal/forwarded"
 	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/node/api/problem"
-	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -36,7 +35,7 @@ type (
 	faucetOffer struct {
 		Network      string            `json:"network"`
 		Hash         intent.Hash       `json:"network_hash"`
-		Lamports     wire.Decimal      `json:"lamports"`
+		Lamports     uint64            `json:"lamports,string"`
 		Tokens       map[string]string `json:"tokens"`
 		EverySeconds int64             `json:"every_seconds"`
 		Skipped      []string          `json:"skipped,omitempty"`
@@ -48,7 +47,7 @@ type (
 	}
 	faucetGift struct {
 		Wallet       intent.Key        `json:"wallet"`
-		Lamports     wire.Decimal      `json:"lamports"`
+		Lamports     uint64            `json:"lamports,string"`
 		Tokens       map[string]string `json:"tokens"`
 		Transactions []string          `json:"transactions"`
 		Again        bool              `json:"again"`

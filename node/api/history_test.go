@@ -68,7 +68,7 @@ func TestATableNamesTheSessionKeyInItsLastColumn(t *testing.T) {
 
 func TestATableNamesGoods(t *testing.T) {
 	s, _ := serve(t, newFake(t), 0)
-	quantity := wire.Decimal(1_500_000)
+	quantity := uint64(1_500_000)
 	sale := &wire.Happening{Item: testMint.String(), Quantity: &quantity}
 	if got, want := s.movement(sale).Item, "1.5 USDC"; got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -78,8 +78,8 @@ func TestATableNamesGoods(t *testing.T) {
 // TestARequestOfEverything: it begins the closing of an entry, and its amount is no sum that a page or a table could show.
 func TestARequestOfEverything(t *testing.T) {
 	s, _ := serve(t, newFake(t), 0)
-	all, some := wire.Decimal(ledger.Everything), wire.Decimal(1_500_000)
-	for _, amount := range []*wire.Decimal{&all, &some} {
+	all, some := uint64(ledger.Everything), uint64(1_500_000)
+	for _, amount := range []*uint64{&all, &some} {
 		x := wire.Happening{Event: "request", Mint: &testMint, Amount: amount}
 		if got := s.movement(&x).Amount; (got == nil) != (amount == &all) {
 			t.Errorf("%d: the table has the amount %v, want none for everything", *amount, got)

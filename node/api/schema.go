@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/reference"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 func newSchemas() huma.Registry {
@@ -115,6 +117,23 @@ func finish(doc *huma.OpenAPI) {
 			if p.Type == huma.TypeArray {
 				p.Nullable = false
 			}
+		}
+
+		describeDecimals(doc.Components.Schemas, name)
+	}
+}
+
+// describeDecimals corrects the fields of a schema that have the JSON option "string". The framework ignores that
+// option, and takes them for numbers.
+func describeDecimals(schemas huma.Registry, name string) {
+	typ := schemas.TypeFromRef("#/components/schemas/" + name)
+	if typ == nil {
+		return // The schema is written by hand.
+	}
+
+	for _, field := range reflect.VisibleFields(typ) {
+		if tag := strings.Split(field.Tag.Get("json"), ","); slices.Contains(tag[1:], "string") {
+			schemas.Map()[name].Properties[tag[0]] = wire.Decimal(0).Schema(schemas)
 		}
 	}
 }

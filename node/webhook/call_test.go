@@ -50,11 +50,11 @@ func newStory(t *testing.T) *story { return &story{t: t, file: filepath.Join(t.T
 
 // payments returns intents of the largest size, with numbers as their amounts.
 func payments(first, last int) (list []wire.StatementIntent) {
-	key, most := intent.Key{255}, wire.Decimal(intent.MaxInt)
+	key, most := intent.Key{255}, uint64(intent.MaxInt)
 	for n := first; n <= last; n++ {
 		list = append(list, wire.StatementIntent{
 			ID: intent.TextID(fmt.Append(nil, n)), Kind: intent.Pay, Mint: &key, Counterparty: &key,
-			Amount: new(wire.Decimal(n)), Fee: &most, Quantity: &most,
+			Amount: new(uint64(n)), Fee: &most, Quantity: &most,
 			Item: strings.Repeat("i", 110), Memo: strings.Repeat("<", 64),
 		})
 	}

@@ -323,7 +323,7 @@ func (a *account) readOtherKinds(ctx context.Context, note func(intent.ID, clien
 			}
 
 			for _, x := range slices.Concat(page.Unsettled, page.History) {
-				if x.ID != nil && x.Signer == nil && x.Kind != string(intent.Cancel) && x.Leg != string(wire.GoodsLeg) {
+				if x.ID != nil && x.Signer == nil && x.Kind != string(intent.Cancel) && x.Leg != wire.GoodsLeg {
 					note(*x.ID, x.State, x.Height)
 				}
 			}

@@ -169,7 +169,7 @@ func (t *Totals) keyOf(x *client.Happening) intent.Key {
 	}
 
 	payer := x.Counterparty
-	if isGoods := x.Leg == string(wire.GoodsLeg); (x.Direction == client.Outward) != isGoods { // Goods go to the payer.
+	if isGoods := x.Leg == wire.GoodsLeg; (x.Direction == client.Outward) != isGoods { // Goods go to the payer.
 		payer = &t.wallet
 	}
 

@@ -126,7 +126,7 @@ func (l *leaf) Condition() condition {
 func (l *leaf) HasQuorum() bool {
 	roll := l.network.Roll
 
-	return (l.Status == nil || l.Status.Quorum) && (roll == nil || roll.Quorum)
+	return (l.Status == nil || l.Status.Quorum == nil || *l.Status.Quorum) && (roll == nil || roll.Quorum)
 }
 
 // Failing returns the checks that are not healthy, the unhealthy ones first.

@@ -22,7 +22,8 @@ func TestAWarningSaysWhetherPaymentsWork(t *testing.T) {
 		{[]wire.Check{unhealthy("disk")}, false, "unhealthy: payments through this node can fail"},
 		{[]wire.Check{unhealthy("peers"), unhealthy("rounds")}, true, "unhealthy: payments are not settling"},
 	} {
-		l := &leaf{network: &wire.Network{}, Health: wire.NewHealth(c.checks...), Status: &wire.Status{Quorum: !c.noQuorum}}
+		status := &wire.Status{Quorum: new(!c.noQuorum)}
+		l := &leaf{network: &wire.Network{}, Health: wire.NewHealth(c.checks...), Status: status}
 		if got := l.Condition(); got.Verdict != c.want || (got.Reason == "") != (c.want == "healthy") {
 			t.Errorf("%+v: got %+v, want %q, and a reason with each warning", c, got, c.want)
 		}

@@ -144,14 +144,12 @@ func (l *leaf) Amount(key any, n any) string {
 	case *intent.Key:
 		mint = l.mint(*k)
 	}
-	switch v := n.(type) {
-	case wire.Decimal:
-		return inUnits(strconv.FormatUint(uint64(v), 10), mint.Decimals)
-	case *wire.Decimal:
-		return inUnits(strconv.FormatUint(uint64(*v), 10), mint.Decimals)
-	default:
-		return inUnits(fmt.Sprint(n), mint.Decimals)
+
+	if v, ok := n.(*uint64); ok {
+		n = *v
 	}
+
+	return inUnits(fmt.Sprint(n), mint.Decimals)
 }
 
 // Goods returns what an intent delivers or makes: an item by its name, or an amount of a mint.

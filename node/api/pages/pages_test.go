@@ -15,7 +15,7 @@ var testMint = intent.Key{1, 2, 3}
 
 func TestGoods(t *testing.T) {
 	l := &leaf{network: &wire.Network{Mints: []intent.Mint{{Mint: testMint, Symbol: "USDC", Decimals: 6}}}}
-	n := wire.Decimal(1_500_000)
+	n := uint64(1_500_000)
 	for want, x := range map[string]wire.StatementIntent{"": {}, "sword": {Item: testMint.String() + "/sword"},
 		"1.5 USDC": {Item: testMint.String(), Quantity: &n}, "x": {Item: "x", Quantity: &n}} {
 		if got := l.Goods(x); got != want {
@@ -84,8 +84,8 @@ func TestPageBeforeItsScript(t *testing.T) {
 func TestARequestOfEverything(t *testing.T) {
 	l := &leaf{Wallet: &wire.Wallet{},
 		network: &wire.Network{Mints: []intent.Mint{{Mint: testMint, Symbol: "USDC", Decimals: 6}}}}
-	all, some := wire.Decimal(ledger.Everything), wire.Decimal(1_500_000)
-	for amount, want := range map[*wire.Decimal][2]string{&all: {"everything", "everything"}, &some: {"1.5 USDC", "1.5"}} {
+	all, some := uint64(ledger.Everything), uint64(1_500_000)
+	for amount, want := range map[*uint64][2]string{&all: {"everything", "everything"}, &some: {"1.5 USDC", "1.5"}} {
 		x := wire.Happening{Event: "request", Mint: &testMint, Amount: amount}
 		if got := [2]string{l.Line(x).Sum, l.Asked(wire.Entry{Mint: testMint, Requested: *amount})}; got != want {
 			t.Errorf("%d: got %q, want %q", *amount, got, want)

@@ -135,7 +135,7 @@ func (l *leaf) list(i wire.BatchIntent) listed {
 		From         intent.Key
 		To, Mint     *intent.Key
 		Amount, Item string
-		Quantity     *wire.Decimal
+		Quantity     *uint64 `json:",string"`
 	}
 
 	if json.Unmarshal(i.Intent, &f) != nil {

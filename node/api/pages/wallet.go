@@ -24,7 +24,7 @@ func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
 	}
 	q := r.URL.Query()
 	l.Filter.Direction, l.Filter.Mint = q.Get("direction"), q.Get("mint")
-	filter := wire.HistoryFilter{Direction: wire.Direction(l.Filter.Direction)}
+	filter := wire.HistoryFilter{Direction: l.Filter.Direction}
 	filter.Mint, err = param.OptionalKey("mint", l.Filter.Mint)
 	if err := cmp.Or(param.OneOf("direction", l.Filter.Direction, "in", "out", "none"), err); err != nil {
 		return err
@@ -76,7 +76,7 @@ func (s *Site) signsFor(ctx context.Context, key intent.Key) ([]intent.Key, erro
 	var wallets []intent.Key
 
 	for _, x := range slices.Concat(sessions.Unsettled, sessions.History) {
-		if x.Kind == intent.Session && x.Counterparty != nil && !slices.Contains(wallets, *x.Counterparty) {
+		if x.Kind == string(intent.Session) && x.Counterparty != nil && !slices.Contains(wallets, *x.Counterparty) {
 			wallets = append(wallets, *x.Counterparty)
 		}
 	}
@@ -164,7 +164,7 @@ func (l *leaf) Line(x wire.Happening) historyLine {
 		out.Sum = "receive-only"
 
 	case x.Amount != nil:
-		sign := map[wire.Direction]string{wire.Inward: "+", wire.Outward: "−"}[x.Direction]
+		sign := map[string]string{wire.Inward: "+", wire.Outward: "−"}[x.Direction]
 		out.Sum = sign + l.Amount(x.Mint, x.Amount) + " " + l.Symbol(x.Mint)
 	}
 	if x.Fee != nil {

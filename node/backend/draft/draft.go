@@ -128,7 +128,7 @@ func (dr *Drafter) VaultWallet(ctx context.Context, owner intent.Key) (*wire.Vau
 		return nil, dr.chainError(err)
 	}
 
-	out := &wire.VaultWallet{Wallet: owner, Lamports: wire.Decimal(lamports), Mints: []wire.VaultFunds{}}
+	out := &wire.VaultWallet{Wallet: owner, Lamports: lamports, Mints: []wire.VaultFunds{}}
 	err = dr.wallets.CheckNotLost(ctx, owner)
 	out.OfVault = errors.Is(err, wallet.ErrVaultAccount)
 	if squads, ok := errors.AsType[*wallet.SquadsError](err); ok {
@@ -143,7 +143,7 @@ func (dr *Drafter) VaultWallet(ctx context.Context, owner intent.Key) (*wire.Vau
 			return nil, dr.chainError(err)
 		}
 
-		f := wire.VaultFunds{Mint: m.Mint, Symbol: m.Symbol, Tokens: wire.Decimal(tokens)}
+		f := wire.VaultFunds{Mint: m.Mint, Symbol: m.Symbol, Tokens: tokens}
 		if f.Entry, f.Withdrawal, err = dr.entryOnChain(ctx, owner, m.Mint); err != nil {
 			return nil, err
 		}
@@ -191,8 +191,8 @@ func (dr *Drafter) entryOnChain(
 		return nil, nil, dr.chainError(err)
 	}
 
-	out := &wire.VaultEntry{Number: number, Holds: wire.Decimal(entry.Available), Payer: entry.Payer,
-		Rent: wire.Decimal(entry.Rent)}
+	out := &wire.VaultEntry{Number: number, Holds: entry.Available, Payer: entry.Payer,
+		Rent: entry.Rent}
 	if entry.Requested == 0 {
 		return out, nil, nil
 	}
@@ -209,7 +209,7 @@ func (dr *Drafter) entryOnChain(
 // progressOf returns how far the withdrawal from an entry is.
 func (dr *Drafter) progressOf(v *vault.Vault, e vault.Entry, now vault.Clock) *wire.Withdrawal {
 	r := wallet.NextStep(v, e, now)
-	w := &wire.Withdrawal{Amount: wire.Decimal(r.Amount), Ready: r.Step == wallet.StepTake, Time: r.Time, Now: now.Time}
+	w := &wire.Withdrawal{Amount: r.Amount, Ready: r.Step == wallet.StepTake, Time: r.Time, Now: now.Time}
 	w.Acknowledged = r.Acknowledged
 	if r.Step == wallet.StepUnlock || r.Step == wallet.StepPending {
 		w.Expected = wallet.ExpectedRelease(dr.File, e)
@@ -444,7 +444,7 @@ func (dr *Drafter) draftWithdrawal(ctx context.Context, m *wire.VaultMove, numbe
 		Tag: tag, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Amount: uint64(m.Amount),
 	})
 	if err == nil {
-		d.Requested = new(wire.Decimal(entry.Requested))
+		d.Requested = new(entry.Requested)
 	}
 	return d, err
 }
@@ -508,7 +508,7 @@ func (dr *Drafter) draft(
 		return nil, dr.chainError(err)
 	}
 	return &wire.VaultDraft{Move: move, Transaction: tx.Bytes, Entry: entry, LastValidHeight: tx.Valid,
-		Cost: wire.Decimal(cost + tx.PriorityFee), PriorityFee: wire.Decimal(tx.PriorityFee)}, nil
+		Cost: cost + tx.PriorityFee, PriorityFee: tx.PriorityFee}, nil
 }
 
 // sponsored reports whether another key than the wallet pays for a move.
@@ -579,5 +579,5 @@ func (dr *Drafter) MoveState(ctx context.Context, signature string) (*wire.Vault
 	case state == "":
 		return &wire.VaultSent{Signature: signature, State: wire.MoveUnseen}, nil
 	}
-	return &wire.VaultSent{Signature: signature, State: wire.MoveState(state)}, nil
+	return &wire.VaultSent{Signature: signature, State: string(state)}, nil
 }

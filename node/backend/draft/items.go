@@ -94,7 +94,7 @@ func (dr *Drafter) draftItem(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 
 	d, err := dr.draft(ctx, m, nil, cost, wallet.Move{Tag: tag, Wallet: m.Wallet, Mint: m.Mint, Token2022: i.Token2022()})
 	if err == nil && m.Move != wire.MoveDeposit {
-		d.Requested = new(wire.Decimal(i.Entry().Requested))
+		d.Requested = new(i.Entry().Requested)
 	}
 	return d, err
 }

@@ -131,13 +131,13 @@ func (hm *Monitor) Settling() *wire.StatusSettling {
 	}
 
 	s := &hm.settling
-	out := &wire.StatusSettling{Payer: hm.feePayer(), Lamports: wire.Decimal(hm.lamports), Since: s.since.Unix(),
-		Heights: s.height - s.from, Spent: wire.Decimal(s.spent), Lasts: int64(s.lasts(hm.lamports).Seconds()),
+	out := &wire.StatusSettling{Payer: hm.feePayer(), Lamports: hm.lamports, Since: s.since.Unix(),
+		Heights: s.height - s.from, Spent: s.spent, Lasts: int64(s.lasts(hm.lamports).Seconds()),
 		Earned: []wire.Earning{}}
 	for _, m := range hm.File.Mints {
 		if sum := s.earned[m.Mint]; sum.Sign() != 0 {
 			out.Earned = append(out.Earned,
-				wire.Earning{Mint: m.Mint, Symbol: m.Symbol, Decimals: m.Decimals, Amount: wire.Sum(sum)})
+				wire.Earning{Mint: m.Mint, Symbol: m.Symbol, Decimals: m.Decimals, Amount: sum.String()})
 		}
 	}
 	return out

@@ -99,8 +99,8 @@ func TestTheStatusOfSettling(t *testing.T) {
 			usdc.Mint: netting.FromUint64(30), none.Mint: {}})
 	}
 	got := hm.Settling()
-	want := []wire.Earning{{Mint: usdc.Mint, Symbol: "USDC", Decimals: 6, Amount: wire.Sum(netting.FromUint64(60))},
-		{Mint: gem.Mint, Symbol: "GEM", Amount: wire.Sum(netting.FromUint64(10))}}
+	want := []wire.Earning{{Mint: usdc.Mint, Symbol: "USDC", Decimals: 6, Amount: "60"},
+		{Mint: gem.Mint, Symbol: "GEM", Amount: "10"}}
 	if got.Spent != 600 || got.Heights != 2 || got.Lamports != 400 || got.Since != 100 || !slices.Equal(got.Earned, want) {
 		t.Errorf("got %+v, want 600 spent in 2 heights, 400 left, and %+v earned", got, want)
 	}

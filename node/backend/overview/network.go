@@ -139,10 +139,11 @@ func (rp *Reporter) Stats(context.Context) (*wire.Stats, error) {
 		}
 	}
 	return &wire.Stats{Pool: view.Pool(rp.Engine.Status().Pool), Totals: totals,
-		Traffic: wire.Traffic{BytesIn: wire.Decimal(traffic.TotalIn), BytesOut: wire.Decimal(traffic.TotalOut),
-			BlocksIn:  wire.Decimal(blocks.BlocksReceived),
-			BlocksOut: wire.Decimal(blocks.BlocksSent), Duplicates: wire.Decimal(blocks.Duplicates)},
-		Disk: wire.Disk{Used: wire.Decimal(disk.Tree + disk.Values), Free: wire.Decimal(disk.Free)}}, nil
+		Traffic: wire.Traffic{
+			BytesIn: uint64(traffic.TotalIn), BytesOut: uint64(traffic.TotalOut), //nolint:gosec // They count from 0.
+			BlocksIn:  blocks.BlocksReceived,
+			BlocksOut: blocks.BlocksSent, Duplicates: blocks.Duplicates},
+		Disk: wire.Disk{Used: disk.Tree + disk.Values, Free: disk.Free}}, nil
 }
 
 func versionsView(v p2p.Versions) *wire.Versions { return &wire.Versions{Min: v.Min, Max: v.Max} }

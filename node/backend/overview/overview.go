@@ -55,10 +55,10 @@ func (rp *Reporter) Status(context.Context) (*wire.Status, error) {
 	out := &wire.Status{Version: rp.Version, Network: rp.Net.Name, NetworkHash: rp.Net.Hash,
 		Voting: wire.Voting(s.Voting.String()),
 		Height: s.Height, Deciding: s.RoundHeight, Epoch: s.Epoch, Generation: s.Generation, View: s.View,
-		Pool: s.Pool.Intents, Peers: len(rp.Host.Nodes()), Quorum: rp.ConnectedToQuorum(rp.Members()),
+		Pool: s.Pool.Intents, Peers: len(rp.Host.Nodes()), Quorum: new(rp.ConnectedToQuorum(rp.Members())),
 		Synced: claim.Synced, Why: claim.Why,
-		Chain:   wire.StatusChain{Height: s.Height, Slot: s.Slot, Time: rp.Vault.Time(), Events: wire.Decimal(s.Events)},
-		History: rp.history(), StateDigest: wire.Digest(s.StateDigest), Started: rp.Started.Unix(), Time: rp.Clock().Unix()}
+		Chain:   wire.StatusChain{Height: s.Height, Slot: s.Slot, Time: rp.Vault.Time(), Events: s.Events},
+		History: rp.history(), StateDigest: s.StateDigest.Hex(), Started: rp.Started.Unix(), Time: rp.Clock().Unix()}
 	if join := wire.StatusJoin(rp.Settings.Join); join != (wire.StatusJoin{}) {
 		out.Join = &join
 	}
@@ -95,7 +95,7 @@ func (rp *Reporter) history() wire.StatusHistory {
 	}
 	return wire.StatusHistory{
 		First: r.First, Archive: rp.Settings.History.Archive && r.First == 1,
-		Used: wire.Decimal(r.Used), Bound: wire.Decimal(r.Bytes), Limits: r.Limits.String(),
+		Used: r.Used, Bound: r.Bytes, Limits: r.Limits.String(),
 		Snapshot: s.CID, SnapshotHeight: s.Height,
 	}
 }

@@ -2,6 +2,7 @@ package overview
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 
@@ -20,7 +21,7 @@ func (rp *Reporter) successor() *wire.Successor {
 	out := &wire.Successor{Name: a.Successor.Name, Hash: a.Successor.Hash, URL: a.Successor.URL, Since: a.Successor.Since,
 		Weight: a.Weight}
 	for _, s := range a.Statements {
-		out.Statements = append(out.Statements, s.Encode())
+		out.Statements = append(out.Statements, hex.EncodeToString(s.Encode()))
 	}
 	return out
 }

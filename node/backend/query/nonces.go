@@ -37,7 +37,7 @@ func (rd *Reader) Nonces(_ context.Context, wallet, signer intent.Key) (*wire.No
 	}
 
 	return &wire.Nonce{
-		Wallet: wallet, Signer: signer, Next: wire.Decimal(next), Floor: wire.Decimal(w.Floor),
+		Wallet: wallet, Signer: signer, Next: next, Floor: w.Floor,
 		Taken: strings.TrimRight(string(taken), "0"),
 	}, nil
 }

@@ -236,7 +236,7 @@ func headerView(h *ledger.Header) wire.Header {
 		VRFOutput: h.VRFOutput, VRFProof: h.VRFProof, Previous: wire.Digest(h.Previous), Batch: h.Batch.String(),
 		Count: h.Count, Bytes: h.Bytes,
 		OutcomeRoot: wire.Digest(h.OutcomeRoot), StateDigest: wire.Digest(h.StateDigest),
-		CutNumber: wire.Decimal(h.Cut.Number), CutHash: wire.Digest(h.Cut.Hash),
+		CutNumber: h.Cut.Number, CutHash: wire.Digest(h.Cut.Hash),
 		SettlementHead: wire.Digest(h.SettlementHead), Members: view.Members(h.Members), Digest: wire.Digest(h.Digest())}
 }
 

@@ -119,7 +119,7 @@ func describeSale(item string, o *wire.ItemOwner, list []ledger.BatchIntent) {
 			o.ID = new(b.ID)
 			o.From = sellers[*buy.Ask]
 			o.Mint = buy.Mint
-			o.Price = new(wire.Decimal(buy.Amount))
+			o.Price = new(buy.Amount)
 		}
 	}
 }

@@ -62,7 +62,7 @@ func (rd *Reader) VaultEvents(_ context.Context, p wire.Page) (*wire.VaultEvents
 		if len(made) == 0 && e.Signature != "" {
 			made = []string{e.Signature}
 		}
-		out.Events = append(out.Events, wire.VaultEvent{Number: wire.Decimal(e.Number), Kind: eventKind(e.Tag), Slot: e.Slot,
+		out.Events = append(out.Events, wire.VaultEvent{Number: e.Number, Kind: eventKind(e.Tag), Slot: e.Slot,
 			Event: e.Encode(), Transactions: append([]string{}, made...), Unverified: e.Unverified})
 	}
 	return out, nil

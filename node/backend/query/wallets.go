@@ -27,9 +27,9 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 		for _, e := range entries {
 			m, _ := rd.Net.MintOf(e.Mint)
 			out.Entries = append(out.Entries, wire.Entry{Mint: e.Mint, Symbol: m.Symbol, Number: e.Number,
-				Balance: wire.Decimal(e.Balance), Requested: wire.Decimal(e.Requested), Spendable: wire.Decimal(e.Spendable())})
+				Balance: e.Balance, Requested: e.Requested, Spendable: e.Spendable()})
 			if s.Union != nil {
-				out.Entries[len(out.Entries)-1].Confirmed = new(wire.Decimal(s.Union.Spendable(e)))
+				out.Entries[len(out.Entries)-1].Confirmed = new(s.Union.Spendable(e))
 			}
 		}
 

@@ -24,7 +24,7 @@ func Members(list []network.Member) []wire.Member {
 	}
 	out := make([]wire.Member, len(list))
 	for i, m := range list {
-		out[i] = wire.Member{Name: m.Name, Key: m.Key, VRF: m.VRF[:], Weight: m.Weight}
+		out[i] = wire.Member{Name: m.Name, Key: m.Key, VRF: m.VRF, Weight: m.Weight}
 	}
 	return out
 }
