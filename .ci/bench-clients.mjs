@@ -83,9 +83,11 @@ export function clientRows (paradox, whileUp) {
     /** @param {string} home */
     measure: (home) => whileUp(home, flags, async () => {
       const stage = await prepare(paradox, home, { client, payeeCount: 1 })
-      /** @type {(store: string, from?: string) => Promise<number>} */
-      const mean = async (store, from) => (await payInProcess(client, stage, { key: `${client}-100.json`, store, count: payments, from }))[1]
-      return { ours: await mean('ours'), theirs: other ? await mean('theirs', other) : 0 }
+
+      // Each checkout has its own key, because a new outbox signs nothing for a key that has paid.
+      /** @type {(key: string, store: string, from?: string) => Promise<number>} */
+      const mean = async (key, store, from) => (await payInProcess(client, stage, { key: `${client}-${key}.json`, store, count: payments, from }))[1]
+      return { ours: await mean('100', 'ours'), theirs: other ? await mean('100000', 'theirs', other) : 0 }
     }),
     /** @param {Median} median */
     text: (median) => {
