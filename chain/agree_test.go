@@ -38,7 +38,8 @@ func TestThePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 
 func thePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 	w := newWorld(t, 4, 1)
-	want, err := w.wallet.Members(t.Context())
+	vouch := func([]vault.Member) bool { return true }
+	want, err := w.wallet.VouchedMembers(t.Context(), vouch)
 	must(t, err)
 
 	urls := []string{w.proxy(rpctest.Faults{Rewrite: forgeAccounts}).URL()}
@@ -49,7 +50,8 @@ func thePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 		defer pool.Close()
 		c := wallet.New(wallet.Config{RPC: pool, Addresses: w.addr})
 
-		if got, err := c.Members(t.Context()); !errors.Is(err, wantErr) || err == nil && !slices.Equal(got, want) {
+		got, err := c.VouchedMembers(t.Context(), vouch)
+		if !errors.Is(err, wantErr) || err == nil && !slices.Equal(got, want) {
 			t.Errorf("%d endpoints: got the members %v, %v, want the true ones or %v", len(urls), got, err, wantErr)
 		}
 		if _, ok, err := c.SettledDigest(t.Context(), chain.Founding(w.file), 1); ok || err != nil {

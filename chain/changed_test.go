@@ -181,7 +181,7 @@ func TestAHeightIsUndoneAfterSolanaHasChanged(t *testing.T) {
 		w.stopAfterDebit()
 
 		client := wallet.New(wallet.Config{RPC: w.changed(form), Addresses: w.addr, SignAgain: true})
-		must(t, client.DropPending(t.Context(), key(keyPayer)))
+		must(t, client.DropPendingBy(t.Context(), key(keyPayer)))
 
 		if got := w.available(firstWallet); got != 1000 {
 			t.Errorf("got a balance of %d, want 1000", got)

@@ -2,6 +2,7 @@ package chain
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -30,6 +31,9 @@ type Listing struct {
 	// MinContextSlot is a slot that the endpoint must have reached.
 	MinContextSlot uint64
 }
+
+// ErrSignatures is returned for a list of signatures that cannot be.
+var ErrSignatures = errors.New("the endpoint shows a list of transactions that cannot be")
 
 // ListTransactions reads a page of the transactions that name an address, newest first and each once. If there may be
 // more, the last one is the Before of the next page. An entry that cannot be read is returned as such. ErrSignatures

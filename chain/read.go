@@ -149,33 +149,3 @@ func ReadAccount(ctx context.Context, c Client, key solana.PublicKey, commitment
 	}
 	return r.Value.Data.GetBinary(), r.Context.Slot, nil
 }
-
-// ErrSignatures is returned for a list of signatures that cannot be.
-var ErrSignatures = errors.New("the endpoint shows a list of transactions that cannot be")
-
-// ListSignatures reads one page of at most *opts.Limit transactions that name an address, newest first and each once, and reports whether
-// there may be more behind it. A page that has an entry without a signature, or has opts.Before again, is ErrSignatures: reading page by
-// page would never end. It fails for an id that is not a signature, which [ListTransactions] can read.
-func ListSignatures(ctx context.Context, c Client, address solana.PublicKey, opts *rpc.GetSignaturesForAddressOpts) (page []*rpc.TransactionSignature, more bool, err error) {
-	list, err := c.GetSignaturesForAddressWithOpts(ctx, address, opts)
-	if err != nil {
-		return nil, false, fmt.Errorf("asking for the transactions of %s: %w", address, err)
-	}
-	seen := make(map[solana.Signature]bool, len(list))
-
-	for _, s := range list {
-		if s == nil || s.Signature.IsZero() {
-			return nil, false, fmt.Errorf("%w: an entry without a signature", ErrSignatures)
-		}
-
-		if s.Signature == opts.Before {
-			return nil, false, fmt.Errorf("%w: what is before %s has it as well", ErrSignatures, opts.Before)
-		}
-
-		if !seen[s.Signature] {
-			seen[s.Signature], page = true, append(page, s)
-		}
-	}
-
-	return page, len(list) >= *opts.Limit, nil
-}

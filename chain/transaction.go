@@ -31,13 +31,9 @@ const (
 	highestVersion = uint64(127)
 )
 
-// FetchTransaction reads a finalised transaction that succeeded. It asks for the bytes, and where the endpoint refuses them for
-// their version or they cannot be decoded, for the parts as the endpoint reads them. ErrUnsupportedTransaction: neither can be read.
-func FetchTransaction(ctx context.Context, c Client, sig solana.Signature) (*vault.Transaction, error) {
-	return FetchListed(ctx, c, txid.OfKey(sig))
-}
-
-// FetchListed is [FetchTransaction] for an id from [ListTransactions].
+// FetchListed reads a finalised transaction that succeeded, by its id from [ListTransactions]. It asks for the bytes,
+// and where the endpoint refuses them for their version or they cannot be decoded, for the parts as the endpoint reads
+// them. The error is ErrUnsupportedTransaction if neither can be read.
 func FetchListed(ctx context.Context, c Client, id TransactionID) (*vault.Transaction, error) {
 	if !id.IsReadable() {
 		return nil, fmt.Errorf("%w: %w", ErrUnsupportedTransaction, errNoID)

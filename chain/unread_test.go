@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/rpctest"
 	"github.com/phantom-paradox/paradox/chain/settle"
+	"github.com/phantom-paradox/paradox/chain/txid"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/chain/watch"
@@ -319,7 +320,7 @@ func (w *world) firstTransaction(x *watch.Watcher, j settle.Job) solana.Signatur
 		if err != nil || len(list) != 1 {
 			return false
 		}
-		tx, err := chain.FetchTransaction(w.t.Context(), w.rpc, list[0].Signature)
+		tx, err := chain.FetchListed(w.t.Context(), w.rpc, txid.OfKey(list[0].Signature))
 		sig = list[0].Signature
 		return err == nil && tx.Top[0].Program == solana.PublicKey(w.file.ProgramID) && tx.Top[0].Data[0] == byte(vault.TagCertify)
 	})

@@ -112,9 +112,9 @@ func newWorldOn(n *memnet.Network, t testing.TB, members, wallets int, change ..
 	payer := key(keyPayer)
 	must(t, w.wallet.Airdrop(ctx, 1000*solana.LAMPORTS_PER_SOL, payer.PublicKey()))
 
-	must(t, w.wallet.CreateMint(ctx, payer, key(keyMint), 6))
-	must(t, w.wallet.CreateVault(ctx, payer, chain.Founding(w.file)))
-	must(t, w.wallet.AddPurse(ctx, payer, w.mint))
+	must(t, w.wallet.CreateMintBy(ctx, payer, key(keyMint), 6))
+	must(t, w.wallet.CreateVaultBy(ctx, payer, chain.Founding(w.file)))
+	must(t, w.wallet.AddPurseBy(ctx, payer, w.mint))
 	var owners []intent.Key
 	var grants []wallet.Grant
 	for i := range uint64(wallets) {
@@ -124,7 +124,7 @@ func newWorldOn(n *memnet.Network, t testing.TB, members, wallets int, change ..
 
 	must(t, w.wallet.Mint(ctx, payer, w.mint, grants))
 	var err error
-	w.entry, err = w.wallet.OpenEntries(ctx, payer, w.mint, owners)
+	w.entry, err = w.wallet.OpenEntriesBy(ctx, payer, w.mint, owners)
 	must(t, err)
 	var deposits []wallet.EntryAmount
 	for i, o := range owners {

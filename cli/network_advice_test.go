@@ -57,7 +57,7 @@ func TestFoundersAreToldOfThePause(t *testing.T) {
 		endpoint := rpc.New(net.URL())
 		bank, payer, mint := wallet.New(wallet.Config{RPC: endpoint}), seeded('p'), seeded('m')
 		must(t, bank.Airdrop(t.Context(), solana.LAMPORTS_PER_SOL, payer.PublicKey()))
-		must(t, bank.CreateMint(t.Context(), payer, mint, 6))
+		must(t, bank.CreateMintBy(t.Context(), payer, mint, 6))
 		must(t, errors.Join(endpoint.Close(), net.Advance(2*lag)))
 
 		path := filepath.Join(s.home, "net.json")

@@ -137,9 +137,9 @@ func TestAnAddedMintOfToken2022(t *testing.T) {
 	cluster := wallet.New(wallet.Config{RPC: endpoint, Addresses: chain.Addresses(after)})
 	must(t, cluster.Airdrop(t.Context(), solana.LAMPORTS_PER_SOL,
 		issuer.PublicKey(), stranger.PublicKey(), payer.PublicKey(), payee.PublicKey()))
-	must(t, cluster.CreateMint(t.Context(), issuer, seeded('m'), mint.Decimals))
+	must(t, cluster.CreateMintBy(t.Context(), issuer, seeded('m'), mint.Decimals))
 	must(t, cluster.Mint(t.Context(), issuer, mint.Mint, []wallet.Grant{{Owner: payer.PublicKey(), Amount: 100_00}}))
-	must(t, cluster.AddPurse(t.Context(), stranger, mint.Mint))
+	must(t, cluster.AddPurseBy(t.Context(), stranger, mint.Mint))
 
 	member := filepath.Join(filepath.Dir(n.home), "nodes", "member1")
 	amend := func(form string) []string {

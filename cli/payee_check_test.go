@@ -93,7 +93,7 @@ func (n *payingNetwork) testVaultAsPayee(t *testing.T) {
 	cluster := wallet.New(wallet.Config{RPC: endpoint, Addresses: at})
 	n.good(cluster.Airdrop(t.Context(), solana.LAMPORTS_PER_SOL, stranger.PublicKey()))
 
-	_, err := cluster.OpenEntries(t.Context(), stranger, n.file.Mints[0].Mint, []intent.Key{intent.Key(at.Vault)})
+	_, err := cluster.OpenEntriesBy(t.Context(), stranger, n.file.Mints[0].Mint, []intent.Key{intent.Key(at.Vault)})
 	n.good(err)
 	refuses()
 

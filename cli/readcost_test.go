@@ -98,7 +98,7 @@ func (n *payingNetwork) openStrangers(count int) {
 	w := wallet.New(wallet.Config{RPC: endpoint, Addresses: chain.Addresses(n.file)})
 	n.good(w.Airdrop(n.t.Context(), 10*solana.LAMPORTS_PER_SOL, payer.PublicKey()))
 
-	_, err := w.OpenEntries(n.t.Context(), payer, n.file.Mints[0].Mint, owners)
+	_, err := w.OpenEntriesBy(n.t.Context(), payer, n.file.Mints[0].Mint, owners)
 	n.good(err)
 }
 

@@ -239,7 +239,7 @@ func (m testnetMintCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return fmt.Errorf("making the mint's key: %w", err)
 		}
-		if err := c.CreateMint(ctx, payer, solana.PrivateKey(mint), m.Decimals); err != nil {
+		if err := c.CreateMintBy(ctx, payer, solana.PrivateKey(mint), m.Decimals); err != nil {
 			return withTransaction(err)
 		}
 

@@ -73,7 +73,7 @@ func TestAnyKeyClearsTheWayOutOfALargeVault(t *testing.T) {
 		later[i] = intent.Key{1, byte(i), byte(i >> 8)}
 	}
 
-	_, err := c.client.OpenEntries(t.Context(), c.payer, c.file.Mints[0].Mint, later)
+	_, err := c.client.OpenEntriesBy(t.Context(), c.payer, c.file.Mints[0].Mint, later)
 	c.good(err)
 	c.abandonHeight()
 	c.wallet(0, "", "request", "5", "TUSD", d.flag, "-y")

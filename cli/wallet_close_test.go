@@ -19,7 +19,7 @@ func TestAWalletClosesItsEntry(t *testing.T) {
 	c.lamports()
 	c.tokens(10_000_000)
 	c.wallet(1, "has no entry of TUSD", "close", "TUSD", "-y")
-	_, err := c.client.OpenEntries(t.Context(), c.payer, c.file.Mints[0].Mint, []intent.Key{c.me})
+	_, err := c.client.OpenEntriesBy(t.Context(), c.payer, c.file.Mints[0].Mint, []intent.Key{c.me})
 	c.good(err)
 	c.wallet(0, "deposited 10 TUSD", "deposit", "10", "TUSD", "-y")
 

@@ -44,7 +44,7 @@ func TestAHistoryThatBeginsAgainWaitsForFinality(t *testing.T) {
 	c := newCounter(t)
 	c.found()
 
-	_, err := c.client.OpenEntries(t.Context(), c.payer, c.file.Mints[0].Mint, []intent.Key{c.me})
+	_, err := c.client.OpenEntriesBy(t.Context(), c.payer, c.file.Mints[0].Mint, []intent.Key{c.me})
 	c.good(err)
 	c.wallet(0, "open", "history")
 

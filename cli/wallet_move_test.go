@@ -39,7 +39,7 @@ func newCrossing(t *testing.T) *crossing {
 	ctx := t.Context()
 	for symbol, b := range map[string]byte{"GEM": 'g', "OLD": 'o'} {
 		c.file.Mints = append(c.file.Mints, intent.Mint{Mint: intent.Key(seeded(b).PublicKey()), Symbol: symbol})
-		c.good(c.client.CreateMint(ctx, c.payer, seeded(b), 0))
+		c.good(c.client.CreateMintBy(ctx, c.payer, seeded(b), 0))
 	}
 	c.write("network.json", string(c.file.JSON()), 0o600)
 
@@ -60,9 +60,9 @@ func newCrossing(t *testing.T) *crossing {
 		client *wallet.Client
 		file   *network.File
 	}{{c.client, c.file}, {c.there, c.next}} {
-		c.good(at.client.CreateVault(ctx, c.payer, chain.Founding(at.file)))
+		c.good(at.client.CreateVaultBy(ctx, c.payer, chain.Founding(at.file)))
 		for _, m := range at.file.Mints {
-			c.good(at.client.AddPurse(ctx, c.payer, m.Mint))
+			c.good(at.client.AddPurseBy(ctx, c.payer, m.Mint))
 		}
 	}
 

@@ -50,7 +50,7 @@ func (n *payingNetwork) testSquadAsPayee(t *testing.T) {
 	stranger := seeded('s')
 	n.good(cluster.Airdrop(t.Context(), solana.LAMPORTS_PER_SOL, stranger.PublicKey()))
 
-	_, err := cluster.OpenEntries(t.Context(), stranger, n.file.Mints[0].Mint, []intent.Key{intent.Key(settings)})
+	_, err := cluster.OpenEntriesBy(t.Context(), stranger, n.file.Mints[0].Mint, []intent.Key{intent.Key(settings)})
 	n.good(err)
 	refuses()
 

@@ -66,7 +66,7 @@ func newCounter(t *testing.T) *counter {
 	c.write("network.json", string(c.file.JSON()), 0o600)
 	c.client = wallet.New(wallet.Config{RPC: rpc.New(c.net.URL()), Addresses: chain.Addresses(c.file)})
 	c.good(c.client.Airdrop(t.Context(), 100*solana.LAMPORTS_PER_SOL, c.payer.PublicKey()))
-	c.good(c.client.CreateMint(t.Context(), c.payer, seeded('m'), 6))
+	c.good(c.client.CreateMintBy(t.Context(), c.payer, seeded('m'), 6))
 	var made struct{ Wallet intent.Key }
 	c.good(json.Unmarshal([]byte(c.expect(0, "wallet", "wallet", "new", "--home", c.home, "--json")), &made))
 	c.me = made.Wallet
@@ -90,8 +90,8 @@ func (c *counter) write(name, text string, mode os.FileMode) string {
 // found creates the vault and its purse.
 func (c *counter) found() {
 	c.t.Helper()
-	c.good(c.client.CreateVault(c.t.Context(), c.payer, chain.Founding(c.file)))
-	c.good(c.client.AddPurse(c.t.Context(), c.payer, c.file.Mints[0].Mint))
+	c.good(c.client.CreateVaultBy(c.t.Context(), c.payer, chain.Founding(c.file)))
+	c.good(c.client.AddPurseBy(c.t.Context(), c.payer, c.file.Mints[0].Mint))
 }
 
 // tokens gives the wallet tokens outside the vault, in base units.

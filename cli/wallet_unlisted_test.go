@@ -17,9 +17,9 @@ func TestAMoveNamesMoneyInAMintThatItsFileLacks(t *testing.T) {
 	mint := intent.Mint{Mint: intent.Key(seeded('e').PublicKey()), Symbol: "EURC"}
 	grant := wallet.Grant{Owner: solana.PublicKey(c.me), Amount: 9}
 
-	c.good(c.client.CreateMint(t.Context(), c.payer, seeded('e'), mint.Decimals))
+	c.good(c.client.CreateMintBy(t.Context(), c.payer, seeded('e'), mint.Decimals))
 	c.good(c.client.Mint(t.Context(), c.payer, mint.Mint, []wallet.Grant{grant}))
-	c.good(c.client.AddPurse(t.Context(), c.payer, mint.Mint))
+	c.good(c.client.AddPurseBy(t.Context(), c.payer, mint.Mint))
 
 	amended, err := c.file.Amended(network.Adoption{Height: 1, Time: c.file.Time, Mint: &mint})
 	c.good(err)

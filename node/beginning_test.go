@@ -59,10 +59,10 @@ func (w *onChain) openRequests() {
 	w.must(w.client.CreateItem(ctx, w.payer, mint, owner.PublicKey()))
 	item, err := w.client.Item(ctx, w.people[2].Public, intent.Key(mint.PublicKey()))
 	w.must(err)
-	w.must(w.client.DepositItem(ctx, w.payer, owner, item))
-	w.must(w.client.RequestItem(ctx, w.payer, owner, intent.Key(mint.PublicKey())))
+	w.must(w.client.DepositItemBy(ctx, w.payer, owner, item))
+	w.must(w.client.RequestItemBy(ctx, w.payer, owner, intent.Key(mint.PublicKey())))
 
-	entries, err := w.client.OpenEntries(ctx, w.payer, w.mint, []intent.Key{intent.Key(gone.PublicKey())})
+	entries, err := w.client.OpenEntriesBy(ctx, w.payer, w.mint, []intent.Key{intent.Key(gone.PublicKey())})
 	w.must(err)
 	entry := entries[intent.Key(gone.PublicKey())]
 	w.must(w.client.Request(ctx, w.payer, w.mint, []wallet.EntryAmount{{Owner: gone, Entry: entry, Amount: vault.Everything}}))

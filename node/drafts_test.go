@@ -41,7 +41,7 @@ func TestADepositChecksItsOwnerOnlyOnRequest(t *testing.T) {
 
 	// On revision 1 the check is a delegation to the wallet's own key, which no history shows.
 	for _, k := range []intent.Key{me.Public, w.people[1].Public} {
-		w.must(w.client.Delegate(ctx, w.payer, w.mint, solana.PrivateKey(me.Key), m.Entry, ledger.Delegation{Key: k}))
+		w.must(w.client.DelegateBy(ctx, w.payer, w.mint, solana.PrivateKey(me.Key), m.Entry, ledger.Delegation{Key: k}))
 	}
 	w.seenChain()
 	h, err := cl.History(ctx, me.Public, url.Values{"kind": {"delegate"}}, 10, "")

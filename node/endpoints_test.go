@@ -51,10 +51,10 @@ func onModel(t *testing.T, endpoints int) (*cluster, *wallet.Client, []*rpctest.
 	for _, step := range []func() error{
 		func() error { return w.Airdrop(t.Context(), 100*solana.LAMPORTS_PER_SOL, payer.PublicKey()) },
 		func() error {
-			return w.CreateMint(t.Context(), payer, solana.PrivateKey(seedKey("mint", 0)), c.file.Mints[0].Decimals)
+			return w.CreateMintBy(t.Context(), payer, solana.PrivateKey(seedKey("mint", 0)), c.file.Mints[0].Decimals)
 		},
-		func() error { return w.CreateVault(t.Context(), payer, chain.Founding(c.file)) },
-		func() error { return w.AddPurse(t.Context(), payer, c.file.Mints[0].Mint) },
+		func() error { return w.CreateVaultBy(t.Context(), payer, chain.Founding(c.file)) },
+		func() error { return w.AddPurseBy(t.Context(), payer, c.file.Mints[0].Mint) },
 	} {
 		if err := step(); err != nil {
 			t.Fatal(err)
@@ -78,7 +78,7 @@ func (c *cluster) startOnModel(ps []*rpctest.Proxy) error {
 func TestALyingEndpoint(t *testing.T) {
 	c, w, ps := onModel(t, 3)
 	payer, owner := solana.PrivateKey(seedKey("payer", 0)), seedKey("wallet", 0)
-	entries, err := w.OpenEntries(t.Context(), payer, c.file.Mints[0].Mint, []intent.Key{publicOf(owner)})
+	entries, err := w.OpenEntriesBy(t.Context(), payer, c.file.Mints[0].Mint, []intent.Key{publicOf(owner)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -55,6 +55,6 @@ func (o chainOpener) OpenEntry(ctx context.Context, owner intent.Key) error {
 	}
 
 	payer := solana.PrivateKey(o.cfg.Keys.FeePayer)
-	_, err := o.client.OpenEntries(ctx, payer, o.cfg.File.Mints[0].Mint, []intent.Key{owner})
+	_, err := o.client.OpenEntriesBy(ctx, payer, o.cfg.File.Mints[0].Mint, []intent.Key{owner})
 	return err
 }

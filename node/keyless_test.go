@@ -48,7 +48,7 @@ func TestOnlyASubmissionIsRefusedForGivingToTheVault(t *testing.T) {
 
 	// The program lets anyone open an entry for any address.
 	vault := intent.Key(w.addr.Vault)
-	_, err := w.client.OpenEntries(t.Context(), w.payer, w.mint, []intent.Key{vault})
+	_, err := w.client.OpenEntriesBy(t.Context(), w.payer, w.mint, []intent.Key{vault})
 	w.must(err)
 	w.seenChain()
 

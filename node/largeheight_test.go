@@ -109,7 +109,7 @@ func (w *onChain) openWallets(count int) (list []*testWallet) {
 		owners = append(owners, x.Public)
 	}
 
-	numbers, err := w.client.OpenEntries(w.t.Context(), w.payer, w.mint, owners)
+	numbers, err := w.client.OpenEntriesBy(w.t.Context(), w.payer, w.mint, owners)
 	w.must(err)
 
 	for _, owner := range owners {

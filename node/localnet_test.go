@@ -87,9 +87,9 @@ func (w *onChain) found() {
 		w.fund(i)
 	}
 
-	w.must(w.client.CreateMint(ctx, w.payer, solana.PrivateKey(seedKey("mint", 0)), w.file.Mints[0].Decimals))
-	w.must(w.client.CreateVault(ctx, w.payer, chain.Founding(w.file)))
-	w.must(w.client.AddPurse(ctx, w.payer, w.mint))
+	w.must(w.client.CreateMintBy(ctx, w.payer, solana.PrivateKey(seedKey("mint", 0)), w.file.Mints[0].Decimals))
+	w.must(w.client.CreateVaultBy(ctx, w.payer, chain.Founding(w.file)))
+	w.must(w.client.AddPurseBy(ctx, w.payer, w.mint))
 	var owners []intent.Key
 	var grants []wallet.Grant
 	for i := range 3 {
@@ -102,7 +102,7 @@ func (w *onChain) found() {
 
 	w.must(w.client.Mint(ctx, w.payer, w.mint, grants))
 	var err error
-	w.entry, err = w.client.OpenEntries(ctx, w.payer, w.mint, owners)
+	w.entry, err = w.client.OpenEntriesBy(ctx, w.payer, w.mint, owners)
 	w.must(err)
 	var deposits []wallet.EntryAmount
 	for _, p := range w.people {
@@ -272,7 +272,7 @@ func TestWhatALocalnetUndoesIsDecidedAgain(t *testing.T) {
 				v, _ := w.account()
 
 				w.wait("the drop time is over", func() bool { _, now := w.account(); return now.Time > int64(v.Pending.Since)+shortDelay })
-				w.must(w.client.DropPending(w.t.Context(), w.payer))
+				w.must(w.client.DropPendingBy(w.t.Context(), w.payer))
 			},
 		},
 		"a withdrawal on the second path": {

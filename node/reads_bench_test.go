@@ -113,8 +113,8 @@ func (h *benchHome) openOnChain() {
 
 	w := wallet.New(wallet.Config{RPC: endpoint, Addresses: chain.Addresses(h.file), SignAgain: true})
 	h.must(w.Airdrop(ctx, 1000*solana.LAMPORTS_PER_SOL, payer.PublicKey()))
-	h.must(w.CreateMint(ctx, payer, solana.PrivateKey(seedKey("mint", 0)), h.file.Mints[0].Decimals))
-	h.must(w.CreateVault(ctx, payer, chain.Founding(h.file)), w.AddPurse(ctx, payer, h.mint))
+	h.must(w.CreateMintBy(ctx, payer, solana.PrivateKey(seedKey("mint", 0)), h.file.Mints[0].Decimals))
+	h.must(w.CreateVaultBy(ctx, payer, chain.Founding(h.file)), w.AddPurseBy(ctx, payer, h.mint))
 
 	var owners []intent.Key
 
@@ -125,7 +125,7 @@ func (h *benchHome) openOnChain() {
 	}))
 
 	for _, some := range [][]intent.Key{{h.shop}, {publicOf(seedKey("wallet", 1))}, owners} { // Two keep their numbers.
-		_, err := w.OpenEntries(ctx, payer, h.mint, some)
+		_, err := w.OpenEntriesBy(ctx, payer, h.mint, some)
 		h.must(err)
 	}
 }

@@ -64,10 +64,10 @@ func TestANodeWrapsSOLOnlyOnRequest(t *testing.T) {
 	w.net, w.addr = w.file.Intents(), chain.Addresses(w.file)
 	w.client = wallet.New(wallet.Config{SignAgain: true, RPC: w.raw, Addresses: w.addr})
 
-	w.must(w.client.CreateVault(ctx, w.payer, chain.Founding(w.file)))
-	w.must(w.client.AddPurse(ctx, w.payer, w.mint))
+	w.must(w.client.CreateVaultBy(ctx, w.payer, chain.Founding(w.file)))
+	w.must(w.client.AddPurseBy(ctx, w.payer, w.mint))
 	w.must(w.client.Airdrop(ctx, solana.LAMPORTS_PER_SOL, solana.PublicKey(me.Public)))
-	entries, err := w.client.OpenEntries(ctx, w.payer, w.mint, []intent.Key{me.Public})
+	entries, err := w.client.OpenEntriesBy(ctx, w.payer, w.mint, []intent.Key{me.Public})
 	w.must(err)
 	w.start(0)
 	w.seenChain()

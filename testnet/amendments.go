@@ -68,7 +68,7 @@ func AddPurse(ctx context.Context, home string, after *network.File, m intent.Mi
 	b := newBank(&local, wallets, nil)
 
 	if key := testMintKey(wallets["payer"], m.Symbol); keyOf(key) == m.Mint {
-		if err := b.client.CreateMint(ctx, b.payer, solana.PrivateKey(key), m.Decimals); err != nil {
+		if err := b.client.CreateMintBy(ctx, b.payer, solana.PrivateKey(key), m.Decimals); err != nil {
 			return err
 		}
 	}
@@ -80,7 +80,7 @@ func AddPurse(ctx context.Context, home string, after *network.File, m intent.Mi
 		return usererr.Input.Wrap(err)
 	}
 
-	return b.client.AddPurse(ctx, b.payer, m.Mint)
+	return b.client.AddPurseBy(ctx, b.payer, m.Mint)
 }
 
 // StoreAmendments writes all amendments of a testnet into its network file, which its faucet and the host's wallets

@@ -62,12 +62,12 @@ func (b *bank) found(ctx context.Context, wallets *traffic.Wallets, feePayers []
 		return fmt.Errorf("funding the nodes' fee payers: %w", err)
 	}
 	for _, m := range b.file.Mints {
-		if err := b.client.CreateMint(ctx, b.payer, b.mints[m.Mint], m.Decimals); err != nil {
+		if err := b.client.CreateMintBy(ctx, b.payer, b.mints[m.Mint], m.Decimals); err != nil {
 			return fmt.Errorf("making the mint %s: %w", m.Symbol, err)
 		}
 	}
 
-	if err := b.client.CreateVault(ctx, b.payer, chain.Founding(b.file)); err != nil {
+	if err := b.client.CreateVaultBy(ctx, b.payer, chain.Founding(b.file)); err != nil {
 		return fmt.Errorf("creating the vault: %w", err)
 	}
 	say("vault founded, %s", plural.Count(len(b.file.Mints), "mint"))
@@ -80,10 +80,10 @@ func (b *bank) found(ctx context.Context, wallets *traffic.Wallets, feePayers []
 	}
 
 	for _, m := range b.file.Mints {
-		if err := b.client.AddPurse(ctx, b.payer, m.Mint); err != nil {
+		if err := b.client.AddPurseBy(ctx, b.payer, m.Mint); err != nil {
 			return fmt.Errorf("adding the purse of %s: %w", m.Symbol, err)
 		}
-		numbers, err := b.client.OpenEntries(ctx, b.payer, m.Mint, owners)
+		numbers, err := b.client.OpenEntriesBy(ctx, b.payer, m.Mint, owners)
 		if err != nil {
 			return fmt.Errorf("opening entries of %s: %w", m.Symbol, err)
 		}

@@ -39,7 +39,7 @@ func (b *bank) lackingFunds(ctx context.Context, mint intent.Key, owners []inten
 // lands last, so a member that sees it has seen all. The payer deposits its own tokens, which saves a token account
 // and a signature per owner.
 func (b *bank) topUp(ctx context.Context, mint intent.Key, owners []intent.Key) error {
-	numbers, err := b.client.OpenEntries(ctx, b.payer, mint, owners)
+	numbers, err := b.client.OpenEntriesBy(ctx, b.payer, mint, owners)
 	if err != nil {
 		return fmt.Errorf("opening entries: %w", err)
 	}

@@ -257,12 +257,12 @@ func itemInAndOut(t *testing.T, ctx context.Context, b *bank, owner solana.Priva
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = errors.Join(b.client.DepositItem(ctx, b.payer, owner, item), b.client.RequestItem(ctx, b.payer, owner, at))
+	err = errors.Join(b.client.DepositItemBy(ctx, b.payer, owner, item), b.client.RequestItemBy(ctx, b.payer, owner, at))
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	unlocked(t, func() error { return b.client.WithdrawItem(ctx, b.payer, owner, item) })
+	unlocked(t, func() error { return b.client.WithdrawItemBy(ctx, b.payer, owner, item) })
 	if item, err = b.client.Item(ctx, who, at); err != nil || item.Tokens != 1 || item.Vault != nil {
 		t.Errorf("got the item %+v, %v after its withdrawal, want it with its owner", item, err)
 	}

@@ -34,7 +34,7 @@ type Status struct {
 	Peers       int           `json:"peers"`
 	Synced      bool          `json:"synced"`
 	Quorum      *bool         `json:"quorum,omitempty" required:"true"` // with the connected members
-	Why         string        `json:"why,omitempty"`                    // the reason why it is not synced, or does not vote
+	Why         string        `json:"why,omitempty"`                    // why it is not synced, or does not vote
 	Changes     []Change      `json:"changes,omitempty"`
 	Successor   *Successor    `json:"successor,omitempty"`
 	Chain       StatusChain   `json:"chain"`

@@ -22,12 +22,6 @@ const (
 	certTime   = 365 * 24 * time.Hour // longer than a process of practice runs
 )
 
-// Serve answers at ln until ctx ends, and closes ln. note receives what would have happened on Akash.
-// No node runs; see [ServeNodes].
-func Serve(ctx context.Context, ln net.Listener, note func(format string, args ...any)) error {
-	return ServeNodes(ctx, ln, Config{Note: note, Now: time.Now})
-}
-
 // ServeNodes answers at ln until ctx ends, closes ln, and ends the nodes that it has started. It fills
 // in the configuration's addresses.
 func ServeNodes(ctx context.Context, ln net.Listener, cfg Config) error {

@@ -27,7 +27,8 @@ func TestServe(t *testing.T) {
 	var told []string
 	served := make(chan error, 1)
 	go func() {
-		served <- practice.Serve(ctx, ln, func(format string, args ...any) { told = append(told, fmt.Sprintf(format, args...)) })
+		note := func(format string, args ...any) { told = append(told, fmt.Sprintf(format, args...)) }
+		served <- practice.ServeNodes(ctx, ln, practice.Config{Note: note, Now: time.Now})
 	}()
 
 	c, err := akash.NewConsole(akash.ConsoleConfig{API: "http://" + ln.Addr().String(), Key: practice.Key, Timeout: time.Minute})

@@ -69,15 +69,6 @@ func local(endpoint string) bool {
 	return err == nil && (a.IsLoopback() || a.IsPrivate())
 }
 
-// Link returns the URL of the page of a transaction that its signature's text names, "" if that is no signature.
-func (s Site) Link(signature string) string {
-	sig, err := solana.SignatureFromBase58(signature)
-	if err != nil {
-		return ""
-	}
-	return s.Transaction(sig)
-}
-
 // Page returns the URL of the page of a transaction with an id of any form, or "" if the text cannot be an id.
 func (s Site) Page(id string) string {
 	if !txid.IsHint(id) {

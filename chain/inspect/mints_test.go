@@ -41,7 +41,7 @@ func TestMintsAreComparedWithTheCluster(t *testing.T) {
 	t.Cleanup(func() { good(client.Close()) })
 	w := wallet.New(wallet.Config{RPC: client})
 	good(w.Airdrop(t.Context(), solana.LAMPORTS_PER_SOL, payer.PublicKey()))
-	good(w.CreateMint(t.Context(), payer, mint, 6))
+	good(w.CreateMintBy(t.Context(), payer, mint, 6))
 	usd := intent.Mint{Mint: intent.Key(mint.PublicKey()), Symbol: "USD", Decimals: 6}
 	good(inspect.CheckMints(t.Context(), client, []intent.Mint{usd}))
 

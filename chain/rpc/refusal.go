@@ -73,9 +73,6 @@ func IsUnknownBound(err error) bool { return hasCode(err, codeUnknownBound) }
 // IsBelowMinSlot reports whether an endpoint has not reached the minContextSlot of a request.
 func IsBelowMinSlot(err error) bool { return hasCode(err, codeMinSlot) }
 
-// IsTooManyAccounts reports whether an endpoint's plan allows fewer accounts in one request.
-func IsTooManyAccounts(err error) bool { return hasCode(err, codeAccountLimit) }
-
 // IsRefusal reports whether an endpoint answered with an error that waiting will not end, so that a
 // smaller request is worth trying. A rate limit, a failure of its server and silence are not refusals.
 func IsRefusal(err error) bool {

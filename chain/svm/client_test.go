@@ -179,9 +179,9 @@ func newRun(ctx context.Context, t *testing.T, url string, program solana.Public
 func (r *run) found() {
 	payer, mint := key(payerKey), pub(mintKey)
 	must(r.t, r.wallet.Airdrop(r.ctx, 1000*solana.LAMPORTS_PER_SOL, payer.PublicKey()))
-	must(r.t, r.wallet.CreateMint(r.ctx, payer, key(mintKey), 6))
-	must(r.t, r.wallet.CreateVault(r.ctx, payer, chain.Founding(r.file)))
-	must(r.t, r.wallet.AddPurse(r.ctx, payer, mint))
+	must(r.t, r.wallet.CreateMintBy(r.ctx, payer, key(mintKey), 6))
+	must(r.t, r.wallet.CreateVaultBy(r.ctx, payer, chain.Founding(r.file)))
+	must(r.t, r.wallet.AddPurseBy(r.ctx, payer, mint))
 	var grants []wallet.Grant
 	for i := range uint64(walletsInRun) {
 		grants = append(grants, wallet.Grant{Owner: key(walletKeys + i).PublicKey(), Amount: 1000 + i})
@@ -191,7 +191,7 @@ func (r *run) found() {
 	r.entry = map[intent.Key]uint32{}
 	for i := range uint64(walletsInRun) { // one by one: the order of events must be the same in both runs
 		owner := pub(walletKeys + i)
-		of, err := r.wallet.OpenEntries(r.ctx, payer, mint, []intent.Key{owner})
+		of, err := r.wallet.OpenEntriesBy(r.ctx, payer, mint, []intent.Key{owner})
 		must(r.t, err)
 		r.entry[owner] = of[owner]
 		deposit := []wallet.EntryAmount{{Owner: key(walletKeys + i), Entry: of[owner], Amount: 1000 + i}}
@@ -227,7 +227,7 @@ func (r *run) live() outcome {
 	first, last := uint64(2+2*walletsInRun), uint64(walletKeys+walletsInRun-1)
 	payer, mint := key(payerKey), pub(mintKey)
 	must(r.t, r.wallet.CreateItem(r.ctx, payer, key(itemKey), key(walletKeys).PublicKey()))
-	must(r.t, r.wallet.DepositItem(r.ctx, payer, key(walletKeys), r.item(walletKeys)))
+	must(r.t, r.wallet.DepositItemBy(r.ctx, payer, key(walletKeys), r.item(walletKeys)))
 	sold := &vault.Chunk{Kind: vault.ChunkItems, Items: []vault.ItemMove{{Mint: pub(itemKey), Before: pub(walletKeys), After: pub(last)}}}
 
 	debits, credits := &vault.Chunk{Kind: vault.ChunkDebits, Mint: mint}, &vault.Chunk{Kind: vault.ChunkCredits, Mint: mint}
@@ -241,12 +241,12 @@ func (r *run) live() outcome {
 	r.until("height 1 is settled", func() bool { _, ok := r.watch.Settled(1); return ok })
 	ask := wallet.EntryAmount{Owner: key(last), Entry: r.entry[pub(last)], Amount: 500}
 	must(r.t, r.wallet.Request(r.ctx, payer, mint, []wallet.EntryAmount{ask}))
-	must(r.t, r.wallet.RequestItem(r.ctx, payer, key(last), pub(itemKey)))
+	must(r.t, r.wallet.RequestItemBy(r.ctx, payer, key(last), pub(itemKey)))
 	must(r.t, r.settle.Submit(r.certify(2, one.Header.Digest(), r.seen(first+3))))
 	r.until("height 2 is settled", func() bool { _, ok := r.watch.Settled(2); return ok })
 
 	must(r.t, r.wallet.Withdraw(r.ctx, payer, mint, key(last), r.entry[pub(last)]))
-	must(r.t, r.wallet.WithdrawItem(r.ctx, payer, key(last), r.item(last)))
+	must(r.t, r.wallet.WithdrawItemBy(r.ctx, payer, key(last), r.item(last)))
 	if i := r.item(last); i.Tokens != 1 || i.Vault != nil {
 		r.t.Errorf("the item is %+v, want it with the last wallet, outside the vault", i)
 	}

@@ -81,9 +81,9 @@ func newDeskOf(t *testing.T, name string) *desk {
 
 	payer := key(payerKey)
 	must(t, d.wallet.Airdrop(ctx, 1000*solana.LAMPORTS_PER_SOL, payer.PublicKey()))
-	must(t, d.wallet.CreateMint(ctx, payer, key(mintKey), 6))
-	must(t, d.wallet.CreateVault(ctx, payer, chain.Founding(d.file)))
-	must(t, d.wallet.AddPurse(ctx, payer, pub(mintKey)))
+	must(t, d.wallet.CreateMintBy(ctx, payer, key(mintKey), 6))
+	must(t, d.wallet.CreateVaultBy(ctx, payer, chain.Founding(d.file)))
+	must(t, d.wallet.AddPurseBy(ctx, payer, pub(mintKey)))
 	return d
 }
 
@@ -176,7 +176,7 @@ func (d *desk) open(who uint64, mint intent.Key, tokens uint64) uint32 {
 	d.t.Helper()
 	must(d.t, d.wallet.Airdrop(d.ctx, solana.LAMPORTS_PER_SOL, pubKey(who)))
 	must(d.t, d.wallet.Mint(d.ctx, key(payerKey), mint, []wallet.Grant{{Owner: pubKey(who), Amount: tokens}}))
-	of, err := d.wallet.OpenEntries(d.ctx, key(payerKey), mint, []intent.Key{pub(who)})
+	of, err := d.wallet.OpenEntriesBy(d.ctx, key(payerKey), mint, []intent.Key{pub(who)})
 	must(d.t, err)
 	return of[pub(who)]
 }

@@ -59,7 +59,7 @@ func TestAnEndpointCannotRedirectADeposit(t *testing.T) {
 		for name, err := range map[string]error{
 			"the wallet": misled.Deposit(d.ctx, nil, mint, []wallet.EntryAmount{{Owner: ann, Entry: bens, Amount: 10}}),
 			"a draft":    d.relayed(misled, ann, wallet.Move{Tag: vault.TagDeposit, Mint: mint, Entry: bens, Amount: 10}),
-			"a move":     d.wallet.MigrateEntry(d.ctx, ann, ann, mint, *e, misled, bens),
+			"a move":     d.wallet.MigrateEntryBy(d.ctx, ann, ann, mint, *e, misled, bens),
 		} {
 			if failed, ok := errors.AsType[*wallet.FailedError](err); !ok || failed.Code != vault.NotOwner {
 				t.Errorf("%s: got %v, want %v", name, err, vault.NotOwner)

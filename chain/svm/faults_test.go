@@ -72,9 +72,9 @@ func newWeatherOf(ctx context.Context, t testing.TB, c cluster, program solana.P
 	w := &weather{run: r, cluster: c, previous: r.file.Hash(), store: &memStore{}}
 	payer, mint := key(payerKey), pub(mintKey)
 	must(t, r.wallet.Airdrop(ctx, 1000*solana.LAMPORTS_PER_SOL, payer.PublicKey()))
-	must(t, r.wallet.CreateMint(ctx, payer, key(mintKey), 6))
-	must(t, r.wallet.CreateVault(ctx, payer, chain.Founding(r.file)))
-	must(t, r.wallet.AddPurse(ctx, payer, mint))
+	must(t, r.wallet.CreateMintBy(ctx, payer, key(mintKey), 6))
+	must(t, r.wallet.CreateVaultBy(ctx, payer, chain.Founding(r.file)))
+	must(t, r.wallet.AddPurseBy(ctx, payer, mint))
 	var grants []wallet.Grant
 	var deposits []wallet.EntryAmount
 	owners := []intent.Key{pub(walletKeys), pub(walletKeys + 1)}
@@ -84,7 +84,7 @@ func newWeatherOf(ctx context.Context, t testing.TB, c cluster, program solana.P
 
 	must(t, r.wallet.Mint(ctx, payer, mint, grants))
 	var err error
-	r.entry, err = r.wallet.OpenEntries(ctx, payer, mint, owners)
+	r.entry, err = r.wallet.OpenEntriesBy(ctx, payer, mint, owners)
 	must(t, err)
 	for i := range uint64(2) {
 		deposits = append(deposits, wallet.EntryAmount{Owner: key(walletKeys + i), Entry: r.entry[pub(walletKeys+i)], Amount: eachHas})
@@ -94,7 +94,7 @@ func newWeatherOf(ctx context.Context, t testing.TB, c cluster, program solana.P
 	w.balance, w.events = [2]uint64{eachHas, eachHas}, 5
 	if r.file.Params.SettlerBps > 0 {
 		must(t, r.wallet.CreateItem(ctx, payer, key(itemKey), key(walletKeys).PublicKey()))
-		must(t, r.wallet.DepositItem(ctx, payer, key(walletKeys), r.item(walletKeys)))
+		must(t, r.wallet.DepositItemBy(ctx, payer, key(walletKeys), r.item(walletKeys)))
 		w.pays, w.events = true, w.events+1
 	}
 

@@ -38,7 +38,7 @@ func bench(b *testing.B, ctx context.Context, c cluster, entries int) *weather {
 	}
 
 	payer, mint := key(payerKey), pub(mintKey)
-	of, err := w.wallet.OpenEntries(ctx, payer, mint, owners)
+	of, err := w.wallet.OpenEntriesBy(ctx, payer, mint, owners)
 	must(b, err)
 	must(b, w.wallet.Mint(ctx, payer, mint, []wallet.Grant{{Owner: payer.PublicKey(), Amount: 1000 * uint64(entries)}}))
 	var deposits []wallet.EntryAmount

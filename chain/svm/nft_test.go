@@ -79,8 +79,8 @@ func TestAMetaplexNFTFromDepositThroughSaleToWithdrawal(t *testing.T) {
 		must(t, s.Submit(d.certify(1, v.LastDigest, ledger.Cut{Number: v.EventNumber}, sale.Encode())))
 		d.await("the sale is settled", func(v *vault.Vault, _ vault.Clock) bool { return v.Height == 1 })
 
-		must(t, d.wallet.RequestItem(d.ctx, nil, key(benKey), pub(itemKey)))
-		must(t, d.wallet.WithdrawItem(d.ctx, nil, key(benKey), d.item(benKey)))
+		must(t, d.wallet.RequestItemBy(d.ctx, nil, key(benKey), pub(itemKey)))
+		must(t, d.wallet.WithdrawItemBy(d.ctx, nil, key(benKey), d.item(benKey)))
 		d.wantTokens(benKey, pub(itemKey), 1)
 	})
 }
@@ -94,7 +94,7 @@ func TestOtherKindsOfNFTAreNamed(t *testing.T) {
 	if err := d.item(annKey).Check(); !errors.Is(err, wallet.ErrProgrammableNFT) {
 		t.Errorf("got %v, want %v", err, wallet.ErrProgrammableNFT)
 	}
-	if err := d.wallet.DepositItem(d.ctx, nil, key(annKey), d.item(annKey)); err == nil {
+	if err := d.wallet.DepositItemBy(d.ctx, nil, key(annKey), d.item(annKey)); err == nil {
 		t.Errorf("got a programmable NFT deposited, want %v", vault.ItemFrozen)
 	}
 

@@ -84,7 +84,7 @@ func TestAHeightOverManyFullPagesLands(t *testing.T) {
 
 func (d *desk) wantDropped(w *wallet.Client) {
 	d.t.Helper()
-	must(d.t, w.DropPending(d.ctx, key(payerKey)))
+	must(d.t, w.DropPendingBy(d.ctx, key(payerKey)))
 	if v, _ := d.vaultNow(); v.Pending != nil || v.Generation != 1 {
 		d.t.Errorf("got %+v pending in generation %d, want nothing in generation 1", v.Pending, v.Generation)
 	}

@@ -16,7 +16,7 @@ func TestADepositAsksForLittleMoreThanItUses(t *testing.T) {
 	onBothRevisions(t, func(t *testing.T, d *desk) {
 		ann, mint, payer := key(annKey), pub(mintKey), key(payerKey)
 		must(t, d.wallet.Mint(d.ctx, payer, mint, []wallet.Grant{{Owner: ann.PublicKey(), Amount: 5}}))
-		entries, err := d.wallet.OpenEntries(d.ctx, payer, mint, []intent.Key{pub(annKey)})
+		entries, err := d.wallet.OpenEntriesBy(d.ctx, payer, mint, []intent.Key{pub(annKey)})
 		must(t, err)
 
 		var sig solana.Signature
@@ -45,8 +45,8 @@ func TestPlainSOLGoesInAndComesOut(t *testing.T) {
 	onBothRevisions(t, func(t *testing.T, d *desk) {
 		ann, own := key(annKey), d.at.Associated(pubKey(annKey), sol)
 		must(t, d.wallet.Airdrop(d.ctx, solana.LAMPORTS_PER_SOL, ann.PublicKey()))
-		must(t, d.wallet.AddPurse(d.ctx, key(payerKey), sol))
-		entries, err := d.wallet.OpenEntries(d.ctx, key(payerKey), sol, []intent.Key{pub(annKey)})
+		must(t, d.wallet.AddPurseBy(d.ctx, key(payerKey), sol))
+		entries, err := d.wallet.OpenEntriesBy(d.ctx, key(payerKey), sol, []intent.Key{pub(annKey)})
 		must(t, err)
 
 		entry := entries[pub(annKey)]

@@ -93,7 +93,7 @@ func (o *triple) leaveEntry(c *wallet.Client, mint intent.Key, e vault.Entry) {
 		case wallet.StepEmpty:
 			return
 		case wallet.StepDrop:
-			must(o, c.DropPending(o.ctx, owner))
+			must(o, c.DropPendingBy(o.ctx, owner))
 		case wallet.StepTake:
 			o.take(c, mint, owner, now)
 		default:
@@ -126,13 +126,13 @@ func (o *triple) take(c *wallet.Client, mint intent.Key, owner solana.PrivateKey
 func (o *triple) leaveItem(c *wallet.Client, mint intent.Key, name string) {
 	owner := o.person(name)
 	o.jump(dropTime + 1)
-	must(o, c.DropPending(o.ctx, owner))
-	must(o, c.RequestItem(o.ctx, nil, owner, mint))
+	must(o, c.DropPendingBy(o.ctx, owner))
+	must(o, c.RequestItemBy(o.ctx, nil, owner, mint))
 
 	o.jump(withdrawDelay)
 	i, err := c.Item(o.ctx, o.key(name), mint)
 	must(o, err)
-	must(o, c.WithdrawItem(o.ctx, nil, owner, i))
+	must(o, c.WithdrawItemBy(o.ctx, nil, owner, i))
 	equal(o, o.tokens(i.Source), 1)
 	o.holder[mint] = name
 }

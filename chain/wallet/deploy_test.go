@@ -79,7 +79,7 @@ func foundsVault(t *testing.T, ctx context.Context, client *rpc.Client, at solan
 		Members: []network.Member{{Name: "m", Key: intent.Key(key(3).PublicKey()), Weight: 1}},
 	}
 	w := wallet.New(wallet.Config{RPC: client, Addresses: chain.Addresses(f)})
-	must(t, w.CreateVault(ctx, key(1), chain.Founding(f)))
+	must(t, w.CreateVaultBy(ctx, key(1), chain.Founding(f)))
 	if _, _, err := w.Vault(ctx); err != nil {
 		t.Errorf("the vault of the deployed program: got %v, want it", err)
 	}

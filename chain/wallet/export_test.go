@@ -16,7 +16,7 @@ func (c *Client) Send(ctx context.Context, payer solana.PrivateKey, ixs ...solan
 
 // UnsignedBytes encodes a transaction that its payer has not signed.
 func UnsignedBytes(hash solana.Hash, owner solana.PublicKey, ixs ...solana.Instruction) ([]byte, error) {
-	return unsignedBytes(hash, owner, ixs...)
+	return legacyBytes(hash, owner, budget{units: mostUnits(ixs)}, ixs)
 }
 
 // ParseMove parses a transaction as Relay does.

@@ -26,7 +26,7 @@ func TestAnItemsLife(t *testing.T) {
 	who, m := intent.Key(owner.PublicKey()), intent.Key(mint.PublicKey())
 	w := wallet.New(wallet.Config{RPC: client, Addresses: vault.NewAddresses(intent.Key(program), f.Hash(program))})
 	must(t, w.Airdrop(ctx, 10*solana.LAMPORTS_PER_SOL, payer.PublicKey()))
-	must(t, w.CreateVault(ctx, payer, f))
+	must(t, w.CreateVaultBy(ctx, payer, f))
 
 	if _, err := w.Item(ctx, who, m); !errors.Is(err, wallet.ErrNoMint) {
 		t.Errorf("an item without a mint: got %v, want %v", err, wallet.ErrNoMint)
@@ -38,17 +38,17 @@ func TestAnItemsLife(t *testing.T) {
 		t.Fatalf("a new item is %+v, %v, want it outside the vault and fit for it", i, err)
 	}
 
-	must(t, w.DepositItem(ctx, payer, owner, i))
-	must(t, w.RequestItem(ctx, payer, owner, m))
-	must(t, w.CancelItem(ctx, payer, owner, m))
-	must(t, w.RequestItem(ctx, payer, owner, m))
+	must(t, w.DepositItemBy(ctx, payer, owner, i))
+	must(t, w.RequestItemBy(ctx, payer, owner, m))
+	must(t, w.CancelItemBy(ctx, payer, owner, m))
+	must(t, w.RequestItemBy(ctx, payer, owner, m))
 	i, err = w.Item(ctx, who, m)
 	must(t, err)
 	if i.Vault == nil || i.Vault.Owner != who || i.Tokens != 0 || i.Entry().Requested != 1 {
 		t.Fatalf("the item is %+v, in the vault %+v, want it there, requested by its owner", i, i.Vault)
 	}
 
-	for err = w.WithdrawItem(ctx, payer, owner, i); err != nil; err = w.WithdrawItem(ctx, payer, owner, i) {
+	for err = w.WithdrawItemBy(ctx, payer, owner, i); err != nil; err = w.WithdrawItemBy(ctx, payer, owner, i) {
 		if fe := new(wallet.FailedError); !errors.As(err, &fe) || fe.Code != vault.Locked {
 			t.Fatalf("withdrawing before the delay has passed: got %v, want %v", err, vault.Locked)
 		}

@@ -28,9 +28,9 @@ func historyOfAnItem(t *testing.T, client *rpc.Client) {
 	must(t, a.w.CreateItem(a.ctx, key(1), key(9), seller.PublicKey()))
 	i, err := a.w.Item(a.ctx, a.owner(0), mint)
 	must(t, err)
-	must(t, a.w.DepositItem(a.ctx, key(1), seller, i))
-	must(t, a.w.RequestItem(a.ctx, key(1), seller, mint))
-	must(t, a.w.CancelItem(a.ctx, key(1), seller, mint))
+	must(t, a.w.DepositItemBy(a.ctx, key(1), seller, i))
+	must(t, a.w.RequestItemBy(a.ctx, key(1), seller, mint))
+	must(t, a.w.CancelItemBy(a.ctx, key(1), seller, mint))
 
 	sold := [][]byte{(&vault.Chunk{Kind: vault.ChunkItems, Items: []vault.ItemMove{{Mint: mint, Before: a.owner(0), After: a.owner(1)}}}).Encode()}
 	a.certifyChunks(sold, a.events())
@@ -38,13 +38,13 @@ func historyOfAnItem(t *testing.T, client *rpc.Client) {
 	if n := a.items(); n != 1 {
 		t.Errorf("got %d items in the vault, want 1", n)
 	}
-	must(t, a.w.RequestItem(a.ctx, key(1), buyer, mint))
+	must(t, a.w.RequestItemBy(a.ctx, key(1), buyer, mint))
 	a.until(func(v *vault.Vault, now vault.Clock) bool {
 		i, err = a.w.Item(a.ctx, a.owner(1), mint)
 		must(t, err)
 		return wallet.NextStep(v, i.Entry(), now).Step == wallet.StepTake
 	})
-	must(t, a.w.WithdrawItem(a.ctx, key(1), buyer, i))
+	must(t, a.w.WithdrawItemBy(a.ctx, key(1), buyer, i))
 
 	for n, want := range []string{"deposit request cancel -settled", "+settled request withdraw"} {
 		if got := a.itemHistory(uint64(n), mint); got != want {

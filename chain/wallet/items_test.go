@@ -20,7 +20,7 @@ func TestItemsOfAWalletWithTooManyTokens(t *testing.T) {
 	must(t, a.w.CreateItem(a.ctx, key(1), key(9), owner.PublicKey()))
 	i, err := a.w.Item(a.ctx, a.owner(0), mint)
 	must(t, err)
-	must(t, a.w.DepositItem(a.ctx, key(1), owner, i))
+	must(t, a.w.DepositItemBy(a.ctx, key(1), owner, i))
 
 	proxy, err := rpctest.Start(server.URL())
 	must(t, err)
@@ -65,7 +65,7 @@ func TestItemsAreListed(t *testing.T) {
 	}
 
 	more := intent.Key(key(30).PublicKey()) // of which more can be minted
-	must(t, w.client.CreateMint(ctx, payer, key(30), 0))
+	must(t, w.client.CreateMintBy(ctx, payer, key(30), 0))
 	must(t, w.client.Mint(ctx, payer, more, []wallet.Grant{{Owner: w.owner.PublicKey(), Amount: 1}}))
 	for n := uint64(31); n < 33; n++ {
 		must(t, w.client.CreateItem(ctx, payer, key(n), w.owner.PublicKey()))
@@ -77,7 +77,7 @@ func TestItemsAreListed(t *testing.T) {
 
 	i, err := w.client.Item(ctx, me, first)
 	must(t, err)
-	must(t, w.client.DepositItem(ctx, payer, w.owner, i))
+	must(t, w.client.DepositItemBy(ctx, payer, w.owner, i))
 	for _, known := range [][]intent.Key{nil, {first}} { // before the nodes' state has it, and after that
 		if got := list(known...); len(got) != 2 || got[first] != "in the vault" || got[second] != "outside" {
 			t.Errorf("one of two deposited: got %v, want %s in the vault and %s outside", got, first, second)

@@ -17,7 +17,7 @@ func TestANoteOfAnotherChainHidesNoEntry(t *testing.T) {
 		a := begin(t, client, 33)
 		w := a.w.Remembering(dir)
 
-		_, err := a.w.OpenEntries(a.ctx, key(1), a.mint, []intent.Key{a.owner(opened)})
+		_, err := a.w.OpenEntriesBy(a.ctx, key(1), a.mint, []intent.Key{a.owner(opened)})
 		must(t, err)
 
 		got, err := w.Account(a.ctx, a.owner(99), a.mint)
@@ -40,7 +40,7 @@ func TestManyOwnersAreReadFromTheirPages(t *testing.T) {
 		owners = append(owners, a.owner(100+i))
 	}
 
-	numbers, err := w.OpenEntries(a.ctx, key(1), a.mint, owners)
+	numbers, err := w.OpenEntriesBy(a.ctx, key(1), a.mint, owners)
 	must(t, err)
 
 	for _, c := range []struct{ owners, pages int }{{1, 1}, {20, 0}, {70, 1}} {

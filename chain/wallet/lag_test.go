@@ -86,7 +86,7 @@ func TestEntriesAreOpenedOnceWhileAccountsLag(t *testing.T) {
 	l := newLagging(t)
 	l.cluster.SetFaults(localnet.Faults{StaleAccounts: 100})
 
-	if of, err := l.direct.OpenEntries(t.Context(), l.owner, l.mint, strangers(10)); err != nil || len(of) != 10 {
+	if of, err := l.direct.OpenEntriesBy(t.Context(), l.owner, l.mint, strangers(10)); err != nil || len(of) != 10 {
 		t.Errorf("got %d numbers, %v, want 10", len(of), err)
 	}
 
@@ -108,7 +108,7 @@ func TestNoLagIsLongEnoughForASecondOpening(t *testing.T) {
 	}})
 
 	for _, want := range []error{wallet.ErrOpenedUnseen, wallet.ErrStale} {
-		_, err := l.over(l.through).Remembering(notes).OpenEntries(t.Context(), l.owner, l.mint, strangers(3))
+		_, err := l.over(l.through).Remembering(notes).OpenEntriesBy(t.Context(), l.owner, l.mint, strangers(3))
 		if !errors.Is(err, want) {
 			t.Errorf("got %v, want %v", err, want)
 		}
@@ -129,7 +129,7 @@ func TestAnOpeningIsNotRepeatedForAnEndpointThatMisdatesItsAccounts(t *testing.T
 		return answer
 	}})
 
-	_, err := l.client.OpenEntries(t.Context(), l.owner, l.mint, strangers(3))
+	_, err := l.client.OpenEntriesBy(t.Context(), l.owner, l.mint, strangers(3))
 	if !errors.Is(err, wallet.ErrOpenedUnseen) {
 		t.Errorf("got %v, want %v", err, wallet.ErrOpenedUnseen)
 	}
@@ -153,7 +153,7 @@ func TestAnOpeningThatOnlyTheSecondEndpointShowsIsNotRepeated(t *testing.T) {
 	must(t, err)
 
 	for _, c := range []*wallet.Client{l.direct, client} {
-		_, err := c.OpenEntries(t.Context(), l.owner, l.mint, strangers(3))
+		_, err := c.OpenEntriesBy(t.Context(), l.owner, l.mint, strangers(3))
 		must(t, err)
 	}
 
@@ -201,7 +201,7 @@ func TestAStaleSecondEndpointDoesNotRenewReceiveOnly(t *testing.T) {
 	me := intent.Key(l.owner.PublicKey())
 	client, _ := l.withSecond(true)
 
-	of, err := client.OpenEntries(t.Context(), l.owner, l.mint, []intent.Key{me})
+	of, err := client.OpenEntriesBy(t.Context(), l.owner, l.mint, []intent.Key{me})
 	must(t, err)
 
 	ctx := wallet.Begin(t.Context())
@@ -269,7 +269,7 @@ func TestARefusedOpeningDoesNotRepeatThoseBesideIt(t *testing.T) {
 	must(t, l.cluster.Advance(50))
 
 	client := wallet.New(wallet.Config{RPC: endpoint, Addresses: l.at})
-	_, err := client.OpenEntries(t.Context(), l.owner, l.mint, strangers(70))
+	_, err := client.OpenEntriesBy(t.Context(), l.owner, l.mint, strangers(70))
 	must(t, err)
 	l.wantOpened(70)
 }
@@ -289,7 +289,7 @@ func TestASimulationThatLacksTheLastTransactionRejectsNothing(t *testing.T) {
 		}
 	}})
 
-	of, err := client.OpenEntries(t.Context(), l.owner, l.mint, []intent.Key{me})
+	of, err := client.OpenEntriesBy(t.Context(), l.owner, l.mint, []intent.Key{me})
 	must(t, err)
 	must(t, client.DepositBy(t.Context(), nil, l.mint, l.owner, of[me], 10))
 
@@ -323,7 +323,7 @@ func TestARequestSeemsToStandOnlyAfterASecondRead(t *testing.T) {
 	l := newLagging(t)
 	me := intent.Key(l.owner.PublicKey())
 
-	of, err := l.direct.OpenEntries(t.Context(), l.owner, l.mint, []intent.Key{me})
+	of, err := l.direct.OpenEntriesBy(t.Context(), l.owner, l.mint, []intent.Key{me})
 	must(t, err)
 	must(t, l.direct.RequestBy(t.Context(), nil, l.mint, l.owner, of[me], 5))
 
@@ -363,7 +363,7 @@ func TestAnotherPayerOfTheSameHomeDoesNotRepeatAnOpening(t *testing.T) {
 	}})
 
 	for _, payer := range []solana.PrivateKey{l.owner, key(9)} {
-		_, err := l.over(l.through).Remembering(notes).OpenEntries(t.Context(), payer, l.mint, strangers(3))
+		_, err := l.over(l.through).Remembering(notes).OpenEntriesBy(t.Context(), payer, l.mint, strangers(3))
 		if !errors.Is(err, wallet.ErrStale) {
 			t.Errorf("got %v, want %v", err, wallet.ErrStale)
 		}

@@ -66,12 +66,12 @@ func newMoody(t *testing.T) *moody {
 	m.world = &world{at: at, owner: key(7), mint: intent.Key(key(2).PublicKey())}
 	m.client = wallet.New(wallet.Config{RPC: m.through, Addresses: at})
 	must(t, m.client.Airdrop(ctx, 10*solana.LAMPORTS_PER_SOL, payer.PublicKey(), m.owner.PublicKey()))
-	must(t, m.client.CreateMint(ctx, payer, key(2), 6))
-	must(t, m.client.CreateVault(ctx, payer, f))
-	must(t, m.client.AddPurse(ctx, payer, m.mint))
+	must(t, m.client.CreateMintBy(ctx, payer, key(2), 6))
+	must(t, m.client.CreateVaultBy(ctx, payer, f))
+	must(t, m.client.AddPurseBy(ctx, payer, m.mint))
 	must(t, m.client.Mint(ctx, payer, m.mint, []wallet.Grant{{Owner: m.owner.PublicKey(), Amount: 100}}))
 
-	entries, err := m.client.OpenEntries(ctx, payer, m.mint, []intent.Key{m.me()})
+	entries, err := m.client.OpenEntriesBy(ctx, payer, m.mint, []intent.Key{m.me()})
 	must(t, err)
 	m.entry = entries[m.me()]
 	m.set(2, nil)

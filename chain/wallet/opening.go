@@ -12,7 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// openAttempts is how often OpenEntries tries again if others open entries between its reading and its sending.
+// openAttempts is how often OpenEntriesBy tries again if others open entries between its reading and its sending.
 const openAttempts = 8
 
 // ErrOpenedUnseen means that every missing entry has been opened, and that no read has shown their numbers.

@@ -44,7 +44,7 @@ func (c *Client) CheckOwners(ctx context.Context, owners []intent.Key) (map[inte
 	return unfit, nil
 }
 
-// OpenEntriesCost returns the most that [Client.OpenEntries] costs its payer for n new entries of one
+// OpenEntriesCost returns the most that [Client.OpenEntriesBy] costs its payer for n new entries of one
 // mint, in lamports. A priority fee comes on top.
 func (c *Client) OpenEntriesCost(ctx context.Context, n int) (rent, fees uint64, err error) {
 	if n <= 0 {

@@ -38,7 +38,7 @@ func TestNeitherStrangersNorAPoorEndpointHoldAnOwner(t *testing.T) {
 	pool, err := chainrpc.New(a.ctx, chainrpc.Config{Endpoints: []string{p.URL()}})
 	must(t, err)
 	defer pool.Close()
-	if err := wallet.New(wallet.Config{RPC: pool, Addresses: at}).DropPending(a.ctx, key(firstOwner+2)); err != nil {
+	if err := wallet.New(wallet.Config{RPC: pool, Addresses: at}).DropPendingBy(a.ctx, key(firstOwner+2)); err != nil {
 		t.Fatalf("got %v, want the height undone", err)
 	}
 

@@ -39,7 +39,7 @@ func TestAWithdrawalRacesATurnedQuorum(t *testing.T) {
 	w, ann, mint := wallet.New(wallet.Config{RPC: client, Addresses: a}), key(1), intent.Key(key(2).PublicKey())
 	k := ann.PublicKey()
 	must(t, w.Airdrop(ctx, 10*solana.LAMPORTS_PER_SOL, k))
-	must(t, w.CreateMint(ctx, ann, key(2), 0))
+	must(t, w.CreateMintBy(ctx, ann, key(2), 0))
 	must(t, w.Mint(ctx, ann, mint, []wallet.Grant{{Owner: k, Amount: 10}}))
 	must(t, w.SendSigned(ctx, ann, nil, a.CreateVault(k, f), a.AddPurse(k, mint), a.OpenEntry(k, mint, intent.Key(k), 1)))
 	must(t, w.SendSigned(ctx, ann, nil, a.Deposit(k, a.Associated(k, mint), mint, 1, 10), a.Request(k, mint, 1, 5)))

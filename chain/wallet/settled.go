@@ -36,13 +36,8 @@ func (c *Client) SettledDigest(
 	return agreed.digest, agreed.ok, err
 }
 
-// Members returns the vault's members. It asks several endpoints as [chain.Agreed] does.
-func (c *Client) Members(ctx context.Context) ([]vault.Member, error) {
-	return c.VouchedMembers(ctx, func([]vault.Member) bool { return true })
-}
-
-// VouchedMembers is Members for a caller that has another witness. If only one of several endpoints answers, its
-// members count only if vouch accepts them.
+// VouchedMembers returns the vault's members. It asks several endpoints as [chain.Agreed] does. If only one of them
+// answers, its members count only if vouch accepts them.
 func (c *Client) VouchedMembers(ctx context.Context, vouch func([]vault.Member) bool) ([]vault.Member, error) {
 	lists := map[string][]vault.Member{}
 	agreed, err := chain.AgreedOr(c.cfg.RPC, func(at chain.Client) (string, error) {

@@ -18,7 +18,7 @@ func TestAnAccountOfSquadsIsNotAWallet(t *testing.T) {
 	address := intent.Key(settings)
 
 	// The program lets anyone open an entry for any address, so an entry excuses nothing.
-	_, err := l.direct.OpenEntries(t.Context(), l.owner, l.mint, []intent.Key{address})
+	_, err := l.direct.OpenEntriesBy(t.Context(), l.owner, l.mint, []intent.Key{address})
 	must(t, err)
 
 	for name, c := range map[string]struct {
@@ -74,7 +74,7 @@ func TestNoVaultGivesItsFeesToAMultisigsSettings(t *testing.T) {
 	f := founding()
 	f.FeeOwner = intent.Key(settings)
 
-	err := wallet.New(wallet.Config{RPC: l.through, Addresses: addressesOf(f)}).CreateVault(t.Context(), l.owner, f)
+	err := wallet.New(wallet.Config{RPC: l.through, Addresses: addressesOf(f)}).CreateVaultBy(t.Context(), l.owner, f)
 	if !wallet.LosesFunds(err) {
 		t.Errorf("got %v, want the fee owner refused", err)
 	}

@@ -23,11 +23,6 @@ type Unsigned struct {
 	PriorityFee uint64 // PriorityFee is what it pays for its priority, in lamports.
 }
 
-// unsignedBytes encodes a transaction with a limit that it cannot exceed, and without a price.
-func unsignedBytes(hash solana.Hash, owner solana.PublicKey, ixs ...solana.Instruction) ([]byte, error) {
-	return legacyBytes(hash, owner, budget{units: mostUnits(ixs)}, ixs)
-}
-
 // mostUnits returns a compute limit that the instructions of a move cannot exceed.
 func mostUnits(ixs []solana.Instruction) uint32 {
 	if slices.ContainsFunc(ixs, vault.CallsHook) {

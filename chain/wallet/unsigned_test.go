@@ -57,9 +57,9 @@ func newWorldAt(t *testing.T, client *rpc.Client) *world {
 	w.client = wallet.New(wallet.Config{RPC: client, Addresses: w.at})
 	payer := key(1)
 	must(t, w.client.Airdrop(t.Context(), 10*solana.LAMPORTS_PER_SOL, payer.PublicKey(), w.owner.PublicKey()))
-	must(t, w.client.CreateMint(t.Context(), payer, key(2), 6))
-	must(t, w.client.CreateVault(t.Context(), payer, f))
-	must(t, w.client.AddPurse(t.Context(), payer, w.mint))
+	must(t, w.client.CreateMintBy(t.Context(), payer, key(2), 6))
+	must(t, w.client.CreateVaultBy(t.Context(), payer, f))
+	must(t, w.client.AddPurseBy(t.Context(), payer, w.mint))
 	must(t, w.client.Mint(t.Context(), payer, w.mint, []wallet.Grant{{Owner: w.owner.PublicKey(), Amount: 100}}))
 	return w
 }

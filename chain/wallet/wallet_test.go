@@ -71,11 +71,11 @@ func TestAWalletsLife(t *testing.T) {
 	m := intent.Key(mint.PublicKey())
 	must(t, w.Airdrop(ctx, 1000*solana.LAMPORTS_PER_SOL, payer.PublicKey()))
 
-	must(t, w.CreateMint(ctx, payer, mint, 6))
-	must(t, w.CreateMint(ctx, payer, mint, 6))
-	must(t, w.CreateVault(ctx, payer, f))
-	must(t, w.CreateVault(ctx, payer, f))
-	must(t, w.AddPurse(ctx, payer, m))
+	must(t, w.CreateMintBy(ctx, payer, mint, 6))
+	must(t, w.CreateMintBy(ctx, payer, mint, 6))
+	must(t, w.CreateVaultBy(ctx, payer, f))
+	must(t, w.CreateVaultBy(ctx, payer, f))
+	must(t, w.AddPurseBy(ctx, payer, m))
 	const n = 1100
 	var owners []intent.Key
 	var grants []wallet.Grant
@@ -85,7 +85,7 @@ func TestAWalletsLife(t *testing.T) {
 	}
 
 	must(t, w.Mint(ctx, payer, m, grants))
-	of, err := w.OpenEntries(ctx, payer, m, owners)
+	of, err := w.OpenEntriesBy(ctx, payer, m, owners)
 	must(t, err)
 	if len(of) != n {
 		t.Fatalf("got %d entries, want %d, one per owner", len(of), n)
@@ -130,12 +130,12 @@ func TestAWalletWithAMintOfToken2022(t *testing.T) {
 	a.Token2022 = map[intent.Key]bool{m: true}
 	w := wallet.New(wallet.Config{RPC: client, Addresses: a})
 	must(t, w.Airdrop(ctx, 10*solana.LAMPORTS_PER_SOL, payer.PublicKey()))
-	must(t, w.CreateMint(ctx, payer, mint, 6))
-	must(t, w.CreateVault(ctx, payer, f))
-	must(t, w.AddPurse(ctx, payer, m))
+	must(t, w.CreateMintBy(ctx, payer, mint, 6))
+	must(t, w.CreateVaultBy(ctx, payer, f))
+	must(t, w.AddPurseBy(ctx, payer, m))
 
 	must(t, w.Mint(ctx, payer, m, []wallet.Grant{{Owner: owner.PublicKey(), Amount: 100}}))
-	of, err := w.OpenEntries(ctx, payer, m, []intent.Key{intent.Key(owner.PublicKey())})
+	of, err := w.OpenEntriesBy(ctx, payer, m, []intent.Key{intent.Key(owner.PublicKey())})
 	must(t, err)
 	entry := wallet.EntryAmount{Owner: owner, Entry: of[intent.Key(owner.PublicKey())], Amount: 100}
 	must(t, w.Deposit(ctx, payer, m, []wallet.EntryAmount{entry}))

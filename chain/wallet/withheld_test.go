@@ -41,11 +41,11 @@ func holdDeposit(t *testing.T) *heldDeposit {
 	mint := intent.Key(key(2).PublicKey())
 
 	must(t, node.Airdrop(ctx, solana.LAMPORTS_PER_SOL, sponsor.PublicKey()))
-	must(t, node.CreateMint(ctx, sponsor, key(2), 6))
-	must(t, node.CreateVault(ctx, sponsor, founding()))
-	must(t, node.AddPurse(ctx, sponsor, mint))
+	must(t, node.CreateMintBy(ctx, sponsor, key(2), 6))
+	must(t, node.CreateVaultBy(ctx, sponsor, founding()))
+	must(t, node.AddPurseBy(ctx, sponsor, mint))
 	must(t, node.Mint(ctx, sponsor, mint, []wallet.Grant{{Owner: solana.PublicKey(player), Amount: 100}}))
-	entries, err := node.OpenEntries(ctx, sponsor, mint, []intent.Key{player})
+	entries, err := node.OpenEntriesBy(ctx, sponsor, mint, []intent.Key{player})
 	must(t, err)
 
 	h := &heldDeposit{cluster: cluster, rpc: client, node: node, move: wallet.Move{

@@ -81,9 +81,9 @@ func begin(t *testing.T, client *rpc.Client, n uint64) *alone {
 	a := &alone{t: t, ctx: ctx, rpc: client, file: f, mint: f.Mints[0].Mint}
 	a.w = wallet.New(wallet.Config{RPC: client, Addresses: chain.Addresses(f), Landed: func(s solana.Signature) { a.heads = append(a.heads, s) }})
 	must(t, a.w.Airdrop(ctx, 1000*solana.LAMPORTS_PER_SOL, key(1).PublicKey()))
-	must(t, a.w.CreateMint(ctx, key(1), m, 6))
-	must(t, a.w.CreateVault(ctx, key(1), chain.Founding(f)))
-	must(t, a.w.AddPurse(ctx, key(1), a.mint))
+	must(t, a.w.CreateMintBy(ctx, key(1), m, 6))
+	must(t, a.w.CreateVaultBy(ctx, key(1), chain.Founding(f)))
+	must(t, a.w.AddPurseBy(ctx, key(1), a.mint))
 	var owners []intent.Key
 	var grants []wallet.Grant
 	var deposits []wallet.EntryAmount
@@ -94,7 +94,7 @@ func begin(t *testing.T, client *rpc.Client, n uint64) *alone {
 
 	must(t, a.w.Mint(ctx, key(1), a.mint, grants))
 	var err error
-	a.entry, err = a.w.OpenEntries(ctx, key(1), a.mint, owners)
+	a.entry, err = a.w.OpenEntriesBy(ctx, key(1), a.mint, owners)
 	must(t, err)
 	for i := range n {
 		deposits = append(deposits, wallet.EntryAmount{Owner: key(firstOwner + i), Entry: a.entry[a.owner(i)], Amount: eachHas})
@@ -224,8 +224,8 @@ func anyoneDropsAHalfAppliedHeight(t *testing.T, client *rpc.Client) {
 	}
 
 	a.until(func(*vault.Vault, vault.Clock) bool { return a.ready(2).Step == wallet.StepDrop })
-	must(t, a.w.DropPending(a.ctx, key(firstOwner+2)))
-	must(t, a.w.DropPending(a.ctx, key(firstOwner+2))) // nothing is pending: no error
+	must(t, a.w.DropPendingBy(a.ctx, key(firstOwner+2)))
+	must(t, a.w.DropPendingBy(a.ctx, key(firstOwner+2))) // nothing is pending: no error
 	v, _, err := a.w.Vault(a.ctx)
 	must(t, err)
 	if v.Generation != 1 || v.Height != 0 || v.Pending != nil {
@@ -272,7 +272,7 @@ func history(t *testing.T, client *rpc.Client) {
 	a.apply(chunks, 0)
 	a.apply(chunks, 1)
 	a.request(1, 100)
-	must(t, a.w.Cancel(a.ctx, key(1), a.mint, key(firstOwner+1), a.entry[a.owner(1)]))
+	must(t, a.w.CancelBy(a.ctx, key(1), a.mint, key(firstOwner+1), a.entry[a.owner(1)]))
 	a.request(1, 100)
 	a.until(func(*vault.Vault, vault.Clock) bool { return a.ready(1).Step == wallet.StepTake })
 	must(t, a.take(1))

@@ -68,7 +68,7 @@ func (c *Client) followOnce(
 		flattenReasons(s.Pending, s.Dropped)
 		if !s.mayHaveMoved() {
 			s = offer.underName(s)
-		} else if s, bad = c.offerStatus(ctx, offer, ""); bad != nil {
+		} else if s, bad = c.offerStatus(ctx, offer); bad != nil {
 			return false
 		}
 

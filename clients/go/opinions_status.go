@@ -133,8 +133,9 @@ func (c *Client) agreedStatus(ctx context.Context, f *network.File, id intent.ID
 	return s.status, nil
 }
 
-// ProvenIntent is [Client.IntentAtMembers], and returns [ErrUnproven] for an accepted or settled intent without a
-// receipt. Unless the first node proves that the intent has settled, it also asks others.
+// ProvenIntent is [Client.Intent], and returns [ErrUnproven] for an accepted or settled intent without a
+// receipt. Unless the first node proves that the intent has settled, it also asks others. While the intent is pending,
+// the node asks the members whether they have it, which takes up to a second.
 func (c *Client) ProvenIntent(ctx context.Context, f *network.File, id intent.ID) (*IntentStatus, error) {
 	check := c.provenState(ctx, f, Settled)
 

@@ -1,11 +1,6 @@
 package client
 
-import (
-	"context"
-
-	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/wire"
-)
+import "github.com/phantom-paradox/paradox/wire"
 
 // Step is how far an intent has come.
 type Step = wire.Step
@@ -28,9 +23,3 @@ type Shortfall = wire.Shortfall
 
 // Holders counts the members that have an intent, those that answered, and all.
 type Holders = wire.Holders
-
-// IntentAtMembers returns the state of an intent like Intent. While the intent is pending, the node also asks the members whether they have it,
-// which takes up to a second.
-func (c *Client) IntentAtMembers(ctx context.Context, id intent.ID) (*IntentStatus, error) {
-	return c.offerStatus(ctx, trailOf(nil, id), "?members=true")
-}

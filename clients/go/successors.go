@@ -119,10 +119,10 @@ func (t *trail) inMidMove(latest *IntentStatus) *IntentStatus {
 	}
 }
 
-// offerStatus asks one node about an intent, with a query, and follows its successors.
-func (c *Client) offerStatus(ctx context.Context, t *trail, query string) (*IntentStatus, error) {
+// offerStatus asks one node about an intent, and follows its successors.
+func (c *Client) offerStatus(ctx context.Context, t *trail) (*IntentStatus, error) {
 	s := t.follow(ctx, c, func(id intent.ID) (s sighting) {
-		s.status, s.err = c.status(ctx, id, query)
+		s.status, s.err = c.status(ctx, id, "")
 		return s
 	})
 

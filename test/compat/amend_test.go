@@ -108,8 +108,8 @@ func (f *fixture) newMint(t *testing.T, tr tree) *intent.Mint {
 		RPC: endpoint, Addresses: chain.Addresses(file), Commitment: rpc.CommitmentFinalized,
 	})
 
-	must(t, bank.CreateMint(t.Context(), solana.PrivateKey(payer), key, mint.Decimals))
-	must(t, bank.AddPurse(t.Context(), solana.PrivateKey(payer), mint.Mint))
+	must(t, bank.CreateMintBy(t.Context(), solana.PrivateKey(payer), key, mint.Decimals))
+	must(t, bank.AddPurseBy(t.Context(), solana.PrivateKey(payer), mint.Mint))
 
 	for _, name := range []string{"net/you/wallet", "payee"} {
 		owner := solana.MustPublicKeyFromBase58(f.address(t, tr, name))

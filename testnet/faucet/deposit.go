@@ -37,7 +37,7 @@ func (f *Faucet) checkDeposit(ctx context.Context, a *ask) (intent.Key, error) {
 // payIntoVault sends the tokens of a gift, and deposits those of one mint. The opening of the entry is not recorded,
 // because the chain shows whether it is needed.
 func (f *Faucet) payIntoVault(ctx context.Context, r *record, lamports uint64, mint intent.Key) error {
-	entries, err := f.stock.Load().opener.OpenEntries(ctx, f.cfg.Key, mint, []intent.Key{r.Wallet})
+	entries, err := f.stock.Load().opener.OpenEntriesBy(ctx, f.cfg.Key, mint, []intent.Key{r.Wallet})
 	if err != nil {
 		return f.refuse(ctx, err)
 	}

@@ -25,8 +25,8 @@ func newWorldWithVault(t *testing.T) *world {
 	w.file.DropTime = 60
 	w.file.Gap = 2
 	w.chain = wallet.New(wallet.Config{RPC: w.pool, Addresses: chain.Addresses(w.file)})
-	w.good(w.chain.CreateVault(t.Context(), seeded('k'), chain.Founding(w.file)))
-	w.good(w.chain.AddPurse(t.Context(), seeded('k'), walletOf('m')))
+	w.good(w.chain.CreateVaultBy(t.Context(), seeded('k'), chain.Founding(w.file)))
+	w.good(w.chain.AddPurseBy(t.Context(), seeded('k'), walletOf('m')))
 
 	return w
 }

@@ -72,8 +72,8 @@ func newWorld(t *testing.T) *world {
 		w.good(w.chain.Airdrop(t.Context(), 10*solana.LAMPORTS_PER_SOL, seeded(k).PublicKey()))
 	}
 
-	w.good(w.chain.CreateMint(t.Context(), seeded('k'), seeded('m'), 6))
-	w.good(w.chain.CreateMint(t.Context(), seeded('z'), seeded('n'), 0)) // of another authority
+	w.good(w.chain.CreateMintBy(t.Context(), seeded('k'), seeded('m'), 6))
+	w.good(w.chain.CreateMintBy(t.Context(), seeded('z'), seeded('n'), 0)) // of another authority
 	w.pool, err = chainrpc.New(t.Context(), chainrpc.Config{Endpoints: []string{w.proxy.URL()},
 		Genesis: solana.Hash(w.file.Cluster),
 		Rest:    time.Millisecond, Patience: time.Millisecond})

@@ -59,7 +59,7 @@ func (s *Sale) Deposit(ctx context.Context) error {
 	if err := i.Check(); err != nil {
 		return fmt.Errorf("item %s: %w", i.Mint, err)
 	}
-	if err := s.Chain.DepositItem(ctx, s.Payer, solana.PrivateKey(s.Seller), i); err != nil {
+	if err := s.Chain.DepositItemBy(ctx, s.Payer, solana.PrivateKey(s.Seller), i); err != nil {
 		return err
 	}
 
@@ -125,7 +125,7 @@ func Hand(ctx context.Context, node *client.Client, n *intent.Network, from inte
 // Withdraw has the buyer request the item, and take it as soon as the vault gives it.
 func (s *Sale) Withdraw(ctx context.Context) error {
 	buyer := solana.PrivateKey(s.Buyer)
-	if err := s.Chain.RequestItem(ctx, s.Payer, buyer, s.mint()); err != nil {
+	if err := s.Chain.RequestItemBy(ctx, s.Payer, buyer, s.mint()); err != nil {
 		return err
 	}
 
@@ -141,9 +141,9 @@ func (s *Sale) Withdraw(ctx context.Context) error {
 
 		switch wallet.NextStep(v, i.Entry(), now).Step {
 		case wallet.StepDrop:
-			return false, s.Chain.DropPending(ctx, s.Payer)
+			return false, s.Chain.DropPendingBy(ctx, s.Payer)
 		case wallet.StepTake:
-			err := s.Chain.WithdrawItem(ctx, s.Payer, buyer, i)
+			err := s.Chain.WithdrawItemBy(ctx, s.Payer, buyer, i)
 			return err == nil, err
 		}
 		return false, nil

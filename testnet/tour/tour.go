@@ -194,7 +194,8 @@ func units(n uint64, m intent.Mint) uint64 {
 
 // open opens entries for the people of the tour, and gives money to those who pay.
 func (t *Tour) open(ctx context.Context) error {
-	numbers, err := t.Chain.OpenEntries(ctx, t.Payer, t.mint.Mint, []intent.Key{t.person(seller), t.person(buyer), t.person(passer)})
+	owners := []intent.Key{t.person(seller), t.person(buyer), t.person(passer)}
+	numbers, err := t.Chain.OpenEntriesBy(ctx, t.Payer, t.mint.Mint, owners)
 	if err != nil {
 		return err
 	}

@@ -93,7 +93,7 @@ func number(base uint64, m intent.Mint) string {
 
 // fill gives the wallet tokens, and opens entries for it and for the wallet that it pays.
 func (t *Tour) fill(ctx context.Context, own solana.PublicKey, amount uint64) (entry uint32, err error) {
-	numbers, err := t.Chain.OpenEntries(ctx, t.Payer, t.goods.Mint, []intent.Key{intent.Key(own), t.person(seller)})
+	numbers, err := t.Chain.OpenEntriesBy(ctx, t.Payer, t.goods.Mint, []intent.Key{intent.Key(own), t.person(seller)})
 	if err != nil {
 		return 0, err
 	}

@@ -55,13 +55,8 @@ type Runtime interface {
 // maxAccounts is the number of accounts of the largest withdraw instruction.
 const maxAccounts = 20
 
-// Execute runs one instruction of the vault program at address program. On an error the host discards every change.
-// Errors of the program are vault.Code.
-func Execute(h Runtime, program solana.PublicKey, accounts []Meta, data []byte) error {
-	return ExecuteRevision(vault.LatestRevision, h, program, accounts, data)
-}
-
-// ExecuteRevision is Execute by the rules of a given revision.
+// ExecuteRevision runs one instruction of the vault program at address program, by the rules of a revision. On an error
+// the host discards every change. Errors of the program are vault.Code.
 func ExecuteRevision(r vault.Revision, h Runtime, program solana.PublicKey, accounts []Meta, data []byte) error {
 	if err := checkFirst(r, accounts, data); err != nil {
 		return err

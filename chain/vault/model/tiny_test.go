@@ -268,7 +268,7 @@ func (t *tiny) do(ix solana.Instruction) error {
 	if err != nil {
 		return err
 	}
-	if err := model.Execute(h, program, metas, data); err != nil {
+	if err := model.ExecuteRevision(vault.LatestRevision, h, program, metas, data); err != nil {
 		return err
 	}
 	for i, k := range keptKeys() {

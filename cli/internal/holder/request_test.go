@@ -76,7 +76,7 @@ func startSiege(t *testing.T) *siege {
 	s.afterSend, s.beforePoll = func() {}, func() {}
 	ctx, funds := t.Context(), wallet.New(wallet.Config{RPC: client})
 	must(t, funds.Airdrop(ctx, solana.LAMPORTS_PER_SOL, key('q').PublicKey(), key('o').PublicKey()))
-	must(t, funds.CreateMint(ctx, key('q'), key('m'), 0))
+	must(t, funds.CreateMintBy(ctx, key('q'), key('m'), 0))
 	must(t, funds.Mint(ctx, key('q'), s.mint.Mint, []wallet.Grant{
 		{Owner: key('o').PublicKey(), Amount: 100}, {Owner: key('q').PublicKey(), Amount: 100},
 	}))
@@ -101,8 +101,8 @@ func (s *siege) found(name string) *holder.Holder {
 		WithdrawDelay: 3600, DropTime: 3600, Gap: 2, FeeOwner: member, Mints: []intent.Mint{s.mint},
 	}
 	c := wallet.New(wallet.Config{RPC: s, Addresses: chain.Addresses(f)})
-	must(s.t, c.CreateVault(s.t.Context(), key('q'), chain.Founding(f)))
-	must(s.t, c.AddPurse(s.t.Context(), key('q'), s.mint.Mint))
+	must(s.t, c.CreateVaultBy(s.t.Context(), key('q'), chain.Founding(f)))
+	must(s.t, c.AddPurseBy(s.t.Context(), key('q'), s.mint.Mint))
 	return &holder.Holder{Vault: c, Network: f, Key: key('o'), Payer: key('o')}
 }
 

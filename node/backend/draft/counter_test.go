@@ -104,10 +104,10 @@ func (c *counter) found(f *network.File) {
 	ctx := c.t.Context()
 	c.must(c.chain.Airdrop(ctx, solana.LAMPORTS_PER_SOL,
 		key(bank).PublicKey(), key(alice).PublicKey(), key(newcomer).PublicKey()))
-	c.must(c.chain.CreateMint(ctx, key(bank), key(gem), 0))
-	c.must(c.chain.CreateVault(ctx, key(bank), chain.Founding(f)))
-	c.must(c.chain.AddPurse(ctx, key(bank), address(gem)))
-	c.must(c.chain.AddPurse(ctx, key(bank), intent.Key(solana.WrappedSol)))
+	c.must(c.chain.CreateMintBy(ctx, key(bank), key(gem), 0))
+	c.must(c.chain.CreateVaultBy(ctx, key(bank), chain.Founding(f)))
+	c.must(c.chain.AddPurseBy(ctx, key(bank), address(gem)))
+	c.must(c.chain.AddPurseBy(ctx, key(bank), intent.Key(solana.WrappedSol)))
 	c.must(c.chain.Mint(ctx, key(bank), address(gem), []wallet.Grant{
 		{Owner: key(alice).PublicKey(), Amount: 100}, {Owner: key(pauper).PublicKey(), Amount: 100},
 		{Owner: key(newcomer).PublicKey(), Amount: 100},
@@ -131,7 +131,7 @@ func (c *counter) must(err error) {
 
 // open opens an entry of GEM on chain, and returns its number.
 func (c *counter) open(payer, owner byte) uint32 {
-	entries, err := c.chain.OpenEntries(c.t.Context(), key(payer), address(gem), []intent.Key{address(owner)})
+	entries, err := c.chain.OpenEntriesBy(c.t.Context(), key(payer), address(gem), []intent.Key{address(owner)})
 	c.must(err)
 	return entries[address(owner)]
 }

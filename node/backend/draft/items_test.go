@@ -18,8 +18,8 @@ func askItem(seed byte, move string, mint byte) wire.VaultMove {
 func TestWhatCannotBeDepositedAsAnItem(t *testing.T) {
 	c, ctx := newCounter(t), t.Context()
 	c.must(c.chain.CreateItem(ctx, key(bank), key(sword), key(pauper).PublicKey()))
-	c.must(c.chain.CreateMint(ctx, key(bank), key(mintable), 0))
-	c.must(c.chain.CreateMint(ctx, key(bank), key(divisible), 6))
+	c.must(c.chain.CreateMintBy(ctx, key(bank), key(mintable), 0))
+	c.must(c.chain.CreateMintBy(ctx, key(bank), key(divisible), 6))
 	c.must(c.chain.Mint(ctx, key(bank), address(mintable), []wallet.Grant{{Owner: key(alice).PublicKey(), Amount: 1}}))
 
 	c.refuses(askItem(alice, wire.MoveDeposit, alice), "there is no mint")

@@ -34,7 +34,7 @@ func TestADraftDoesNotShowARequestThatIsGone(t *testing.T) {
 	c := newCounter(t)
 	c.do(alice, ask(alice, wire.MoveRequest, 10))
 	c.must(c.cluster.Advance(100))
-	c.must(c.chain.Cancel(t.Context(), nil, address(gem), key(alice), 1))
+	c.must(c.chain.CancelBy(t.Context(), nil, address(gem), key(alice), 1))
 	c.cluster.SetFaults(localnet.Faults{Stale: 100})
 
 	if d := c.draft(ask(alice, wire.MoveRequest, 10)); *d.Requested != 0 {
@@ -85,7 +85,7 @@ func TestNothingIsDraftedForAMultisigsSettings(t *testing.T) {
 		c.refuses(m, treasury.String())
 	}
 
-	_, err := c.chain.OpenEntries(t.Context(), key(bank), address(gem), []intent.Key{intent.Key(settings)})
+	_, err := c.chain.OpenEntriesBy(t.Context(), key(bank), address(gem), []intent.Key{intent.Key(settings)})
 	c.must(err)
 	c.refuses(open, treasury.String())
 
@@ -119,7 +119,7 @@ func TestAnEntryThatTheStateLacksIsFoundBehindANewPage(t *testing.T) {
 		others[i] = intent.Key{1, byte(i), byte(i >> 8)}
 	}
 
-	_, err := c.chain.OpenEntries(t.Context(), key(bank), address(gem), others)
+	_, err := c.chain.OpenEntriesBy(t.Context(), key(bank), address(gem), others)
 	c.must(err)
 
 	if d := c.draft(ask(newcomer, wire.MoveDeposit, 10)); d.Move != wire.MoveDeposit {

@@ -19,7 +19,7 @@ func TestANodeWithoutPeersDraftsWithdrawalsFromAnyPage(t *testing.T) {
 		later[i] = intent.Key{1, byte(i), byte(i >> 8)}
 	}
 
-	_, err := c.chain.OpenEntries(t.Context(), key(bank), address(gem), later)
+	_, err := c.chain.OpenEntriesBy(t.Context(), key(bank), address(gem), later)
 	c.must(err)
 
 	c.isBehind = true

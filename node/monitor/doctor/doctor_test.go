@@ -110,7 +110,7 @@ func (p *patient) found(lamports uint64) {
 			p.t.Fatal(err)
 		}
 	}
-	if err := w.CreateVault(p.t.Context(), payer, chain.Founding(p.file)); err != nil {
+	if err := w.CreateVaultBy(p.t.Context(), payer, chain.Founding(p.file)); err != nil {
 		p.t.Fatal(err)
 	}
 }

@@ -101,7 +101,7 @@ func (p *payers) deposit(t *testing.T, amount uint64) {
 	bank := wallet.New(wallet.Config{
 		RPC: conn, Addresses: chain.Addresses(w.file), Commitment: rpc.CommitmentFinalized, SignAgain: true,
 	})
-	numbers, err := bank.OpenEntries(t.Context(), solana.PrivateKey(payer), p.mint.Mint, owners)
+	numbers, err := bank.OpenEntriesBy(t.Context(), solana.PrivateKey(payer), p.mint.Mint, owners)
 	if err != nil {
 		t.Fatal(err)
 	}

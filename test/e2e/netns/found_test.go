@@ -162,16 +162,16 @@ func (w *world) fund(t *testing.T, feePayers []solana.PublicKey) {
 	}
 
 	must(bank.Airdrop(ctx, lamports, append(slices.Clone(feePayers), payer.PublicKey())...))
-	must(bank.CreateMint(ctx, payer, mint, w.file.Mints[0].Decimals))
-	must(bank.CreateVault(ctx, payer, chain.Founding(w.file)))
-	must(bank.AddPurse(ctx, payer, w.file.Mints[0].Mint))
+	must(bank.CreateMintBy(ctx, payer, mint, w.file.Mints[0].Decimals))
+	must(bank.CreateVaultBy(ctx, payer, chain.Founding(w.file)))
+	must(bank.AddPurseBy(ctx, payer, w.file.Mints[0].Mint))
 	owners := []intent.Key{w.file.FeeOwner}
 	for n := range w.plan.payers {
 		w.payers = append(w.payers, seeded("wallet", n))
 		owners = append(owners, public(w.payers[n]))
 	}
 
-	numbers, err := bank.OpenEntries(ctx, payer, w.file.Mints[0].Mint, owners)
+	numbers, err := bank.OpenEntriesBy(ctx, payer, w.file.Mints[0].Mint, owners)
 	must(err)
 	var grants []wallet.Grant
 	var deposits []wallet.EntryAmount

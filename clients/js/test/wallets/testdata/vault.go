@@ -47,7 +47,7 @@ func (m member) open(ctx context.Context, count uint32) {
 		copy(owners[i][:], fmt.Sprintf("stranger %d of %d", i, count))
 	}
 
-	must(m.client.OpenEntries(ctx, m.key, m.file.Mints[0].Mint, owners))
+	must(m.client.OpenEntriesBy(ctx, m.key, m.file.Mints[0].Mint, owners))
 }
 
 func (m member) abandon(ctx context.Context, entry uint32) {
