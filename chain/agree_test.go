@@ -36,10 +36,11 @@ func TestThePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 	virtual(thePreferredEndpointAloneProvesNothingToAWallet)(t)
 }
 
+func vouchForAny([]vault.Member) bool { return true }
+
 func thePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 	w := newWorld(t, 4, 1)
-	vouch := func([]vault.Member) bool { return true }
-	want, err := w.wallet.VouchedMembers(t.Context(), vouch)
+	want, err := w.wallet.VouchedMembers(t.Context(), vouchForAny)
 	must(t, err)
 
 	urls := []string{w.proxy(rpctest.Faults{Rewrite: forgeAccounts}).URL()}
@@ -50,7 +51,7 @@ func thePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 		defer pool.Close()
 		c := wallet.New(wallet.Config{RPC: pool, Addresses: w.addr})
 
-		got, err := c.VouchedMembers(t.Context(), vouch)
+		got, err := c.VouchedMembers(t.Context(), vouchForAny)
 		if !errors.Is(err, wantErr) || err == nil && !slices.Equal(got, want) {
 			t.Errorf("%d endpoints: got the members %v, %v, want the true ones or %v", len(urls), got, err, wantErr)
 		}
@@ -79,7 +80,7 @@ func TestAnEndpointGainsNothingByUsingUpTheOthersTime(t *testing.T) {
 			return ctx
 		}
 
-		if got, err := c.Members(second()); err == nil {
+		if got, err := c.VouchedMembers(second(), vouchForAny); err == nil {
 			t.Errorf("got the members %v, want an error", got)
 		}
 		if _, ok, err := c.SettledDigest(second(), chain.Founding(w.file), 1); ok {

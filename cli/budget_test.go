@@ -138,7 +138,7 @@ func (n *payingNetwork) testKeptBudget(t *testing.T) {
 	liar.wantOneNonce(t)
 	n.must(key.sets("2", owner, "--wait=settled")...)
 
-	if got := key.budget(); uint64(got.Nonce) != liar.intents()[0].Nonce || got.MaxVolume != 2e6 {
+	if got := key.budget(); got.Nonce != liar.intents()[0].Nonce || got.MaxVolume != 2e6 {
 		t.Errorf("got %+v, want the last limit under the nonce of the kept approvals", got)
 	}
 }

@@ -188,7 +188,7 @@ func (s sessionListCmd) Run(ctx context.Context, a *app) error {
 func printPendingSessions(out io.Writer, n *intent.Network, list []client.PendingSession) {
 	for _, p := range list {
 		m, _ := n.MintOf(p.Mint) // a mint that the network lacks is shown in base units
-		fmt.Fprintf(out, "%s  %s  pending as %s\n", p.Key, formatAmount(uint64(p.MaxVolume), m), p.ID)
+		fmt.Fprintf(out, "%s  %s  pending as %s\n", p.Key, formatAmount(p.MaxVolume, m), p.ID)
 	}
 }
 
@@ -207,7 +207,7 @@ func printBudgets(
 
 	for _, p := range changes {
 		m, _ := n.MintOf(p.Mint)
-		fmt.Fprintf(out, "%s  %s  pending as %s\n", p.Key, budgets.Limit(uint64(p.MaxVolume), m, p.Period), p.ID)
+		fmt.Fprintf(out, "%s  %s  pending as %s\n", p.Key, budgets.Limit(p.MaxVolume, m, p.Period), p.ID)
 	}
 }
 

@@ -120,7 +120,7 @@ func (d *walletDelegateCmd) warnOfBudget(ctx context.Context, t *vaultClient, x 
 		if s.Key == x.Key && s.Mint == m.Mint {
 			t.a.note("warning: this ends the key's budget of %s for %s, and the key can then pay anyone; "+
 				"paradox budget set changes a budget\n",
-				budgets.Limit(uint64(s.MaxVolume), m, s.Period), budgets.Payees(s.Payees, ", "))
+				budgets.Limit(s.MaxVolume, m, s.Period), budgets.Payees(s.Payees, ", "))
 		}
 	}
 }

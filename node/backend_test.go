@@ -210,7 +210,8 @@ func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 			}
 
 			want := map[string]uint64{wire.Outward: 1000, wire.Inward: 10}[h.Direction]
-			if h.Kind != intent.Pay || h.Height == 0 || h.Counterparty == nil || *h.Counterparty != other.Public || h.Amount == nil || *h.Amount != want {
+			if h.Kind != string(intent.Pay) || h.Height == 0 || h.Counterparty == nil || *h.Counterparty != other.Public ||
+				h.Amount == nil || *h.Amount != want {
 				c.t.Errorf("got %+v, want a payment of %d base units with %s", h, want, other.Public)
 			}
 			if h.State != wire.Settled || h.Time == 0 || h.Balance == nil {
@@ -382,7 +383,7 @@ func TestTheAPIShowsEveryEventOfTheVault(t *testing.T) {
 		page := read[wire.VaultEvents](c, 0, "/api/vault/events?limit=2&after="+after)
 		for _, v := range page.Events {
 			e, err := ledger.ParseEvent(v.Event)
-			if err != nil || uint64(v.Number) != cut.Number+1 || e.Slot != v.Slot {
+			if err != nil || v.Number != cut.Number+1 || e.Slot != v.Slot {
 				t.Fatalf("got event %+v, %v, want number %d", v, err, cut.Number+1)
 			}
 			cut, kinds[v.Kind] = ledger.Cut{Number: cut.Number + 1, Hash: e.Next(cut.Hash)}, true

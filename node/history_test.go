@@ -224,7 +224,7 @@ func (c *cluster) hasPast(cl *client.Client, wallet intent.Key, had uint64) {
 			continue
 		}
 		s, err := c.nodes[0].backend.Statement(c.t.Context(), uint64(height), wallet, wire.Page{Limit: 50})
-		if err != nil || len(s.Balances) != 1 || uint64(s.Balances[0].Closing) != closing {
+		if err != nil || len(s.Balances) != 1 || s.Balances[0].Closing != closing {
 			c.t.Errorf("height %d: got the statement %+v, %v, want one that ends with %d", height, s, err, closing)
 		}
 	}

@@ -45,7 +45,7 @@ func TestEachItemOfABulkPurchaseHasItsPriceAndItsIssue(t *testing.T) {
 		}
 
 		sale := got.History[0]
-		if sale.Price == nil || uint64(*sale.Price) != asks[k].Amount || *sale.From != seller.Public {
+		if sale.Price == nil || *sale.Price != asks[k].Amount || *sale.From != seller.Public {
 			t.Fatalf("%s: got %+v, want a sale by %s for %d", names[k], sale, seller.Public, asks[k].Amount)
 		}
 

@@ -142,7 +142,7 @@ func (g *gappedNode) checkHistory(t *testing.T) {
 	var got []string
 	for _, x := range h.History {
 		got = append(got, x.Memo)
-		if x.Balance == nil || uint64(*x.Balance) != 10*x.Height {
+		if x.Balance == nil || *x.Balance != 10*x.Height {
 			t.Errorf("the balance after height %d: got %v, want %d", x.Height, x.Balance, 10*x.Height)
 		}
 	}

@@ -40,7 +40,7 @@ func (c *cluster) answersAbout(payer *testWallet, funds uint64, id intent.ID) ma
 	}
 
 	return map[string][2]int{
-		"wallet":  {int(funds-uint64(wallet.Entries[0].Balance)) / 100, len(wallet.Pending)},
+		"wallet":  {int(funds-wallet.Entries[0].Balance) / 100, len(wallet.Pending)},
 		"history": {len(history.History), len(history.Unsettled)},
 		"intent":  ofIntent,
 	}

@@ -189,7 +189,7 @@ func TestTheAPIShowsAStandingSessionWithItsTrueFigures(t *testing.T) {
 
 		lowering := u.terms(2, u.opening.Nonce, 0)
 		ids := u.take(0, lowering)
-		terms := wire.StandingTerms{Nonce: uint64(lowering.Nonce), Period: intent.Minute, Payees: lowering.Payees}
+		terms := wire.StandingTerms{Nonce: lowering.Nonce, Period: intent.Minute, Payees: lowering.Payees}
 
 		w := u.shown(0)
 		if p := w.PendingStandingSessions; len(w.PendingSessions) != 0 || len(p) != 1 ||

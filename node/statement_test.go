@@ -43,8 +43,9 @@ func TestStatementsAddUp(t *testing.T) {
 				}
 
 				l := s.Balances[0]
-				opening, closing := netting.FromUint64(uint64(l.Opening)), netting.FromUint64(uint64(l.Closing))
-				if l.Before != last || netting.FromUint64(uint64(l.Before)).Add(netting.Int128(l.Deposited)).Sub(netting.Int128(l.Withdrawn)) != opening {
+				opening, closing := netting.FromUint64(l.Opening), netting.FromUint64(l.Closing)
+				moved := netting.Int128(l.Deposited).Sub(netting.Int128(l.Withdrawn))
+				if l.Before != last || netting.FromUint64(l.Before).Add(moved) != opening {
 					t.Fatalf("node %d, height %d: got %+v, want it to begin with %d and to open with what came and went added", n, h, l, last)
 				}
 				if opening.Add(netting.Int128(l.In)).Sub(netting.Int128(l.Out)) != closing {
@@ -57,7 +58,7 @@ func TestStatementsAddUp(t *testing.T) {
 			}
 
 			e, _, err := top.State.Account(w, mint)
-			if err != nil || uint64(e.Balance) != last {
+			if err != nil || e.Balance != last {
 				t.Fatalf("node %d: the statements of %s end with %d, it has %d, %v", n, w, last, e.Balance, err)
 			}
 			if w == a.Public && deposited != netting.FromUint64(1_000_000) {
@@ -139,7 +140,8 @@ func TestStatementsOfATrade(t *testing.T) {
 
 	sale := height(bought[0])
 	s, l := statement(sale, buyer.Public)
-	if l.Out != fmt.Sprint(5000+fee) || l.In != "0" || l.Closing != 1_000_000-5000-fee || !slices.Equal(s.Gained, []string{item}) || len(s.Given) > 0 {
+	if l.Out.String() != fmt.Sprint(5000+fee) || !l.In.Zero() || l.Closing != 1_000_000-5000-fee ||
+		!slices.Equal(s.Gained, []string{item}) || len(s.Given) > 0 {
 		t.Errorf("the buyer: got %+v, want %d out, nothing in, and %s gained", s, 5000+fee, item)
 	}
 	if x := s.Intents[len(s.Intents)-1]; x.Direction != client.Outward || x.Item != item || x.ID != bought[0] || *x.Counterparty != maker.Public {
@@ -147,11 +149,12 @@ func TestStatementsOfATrade(t *testing.T) {
 	}
 
 	s, l = statement(sale, maker.Public)
-	if l.In != "5000" || l.Out != "0" || l.Opening != 0 || l.Closing != 5000 || !slices.Equal(s.Given, []string{item}) || len(s.Gained) > 0 {
+	if l.In.String() != "5000" || !l.Out.Zero() || l.Opening != 0 || l.Closing != 5000 ||
+		!slices.Equal(s.Given, []string{item}) || len(s.Gained) > 0 {
 		t.Errorf("the seller: got %+v, want 5000 in, after nothing, and %s given", s, item)
 	}
 	s, l = statement(sale, c.file.FeeOwner)
-	if l.In != fmt.Sprint(fee) || s.Intents[0].Direction != client.FeeOnly {
+	if l.In.String() != fmt.Sprint(fee) || s.Intents[0].Direction != client.FeeOnly {
 		t.Errorf("who gets the fees: got %+v, want in %v and direction %v", s, fmt.Sprint(fee), client.FeeOnly)
 	}
 
@@ -165,7 +168,7 @@ func TestStatementsOfATrade(t *testing.T) {
 	c.settled(paid)
 	first := height(paid[0])
 	_, l = statement(first, buyer.Public)
-	if l.Withdrawn != "250" || l.Before != 1_000_000-5000-fee || l.Opening != l.Before-250 {
+	if l.Withdrawn.String() != "250" || l.Before != 1_000_000-5000-fee || l.Opening != l.Before-250 {
 		t.Errorf("after a withdrawal: got %+v, want withdrawn \"250\", before %v and opening %v", l, 1_000_000-5000-fee, l.Before-250)
 	}
 	c.statementPages(t, first, buyer.Public)

@@ -58,7 +58,8 @@ func hearOfAPayment(t *testing.T, c *cluster, want string) {
 		if m.Type != want {
 			t.Errorf("got a call of the type %s, want %s", m.Type, want)
 		}
-		if list := m.Data.Intents; m.Data.Wallet != payee.Public || len(list) != 1 || uint64(*list[0].Amount) != 300 || *list[0].Counterparty != payer.Public {
+		if list := m.Data.Intents; m.Data.Wallet != payee.Public || len(list) != 1 ||
+			*list[0].Amount != 300 || *list[0].Counterparty != payer.Public {
 			t.Errorf("the call is %+v, want 300 from %s", m, payer.Public)
 		}
 	case <-time.After(time.Minute):

@@ -31,7 +31,7 @@ func TestASessionShowsItsConfirmedPayments(t *testing.T) {
 		To: &b.Public, Mint: mint, Amount: 10_000, Fee: fee, Nonce: 1, Created: now, Expires: now + 1200}))
 
 	got := answerTo[wire.Wallet](c, "/api/wallets/"+a.Public.String()).Sessions
-	want := uint64(10_000 + fee)
+	want := 10_000 + fee
 	if len(got) != 1 || got[0].Used != 0 || got[0].ConfirmedUsed == nil || *got[0].ConfirmedUsed != want {
 		t.Errorf("got the sessions %+v, want one with nothing settled and %d confirmed", got, want)
 	}

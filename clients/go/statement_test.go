@@ -36,7 +36,7 @@ func TestStatementIsFollowedOverItsPages(t *testing.T) {
 	if len(s.Intents) != 3 || s.Intents[2].Kind != "buy" || s.Next != "" {
 		t.Errorf("got intents %+v, next %q, want 3, the last a buy, and no next page", s.Intents, s.Next)
 	}
-	if b := s.Balances[0]; s.Gained[0] != "x" || b.Before != 1<<64-1 || b.In != "36893488147419103232" {
+	if b := s.Balances[0]; s.Gained[0] != "x" || b.Before != 1<<64-1 || b.In.String() != "36893488147419103232" {
 		t.Errorf("got %+v, want x gained, %d before and 36893488147419103232 in", s, uint64(1<<64-1))
 	}
 	many := `"next":"a b&c","intents":[{}`

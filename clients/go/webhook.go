@@ -135,7 +135,7 @@ func parseWebhook(n *intent.Network, body []byte) (*WebhookEvent, error) {
 		}
 
 		e.Payments = append(e.Payments, WebhookPayment{
-			ID: i.ID, From: *i.Counterparty, To: data.Wallet, Mint: *i.Mint, Amount: uint64(*i.Amount), Memo: i.Memo,
+			ID: i.ID, From: *i.Counterparty, To: data.Wallet, Mint: *i.Mint, Amount: *i.Amount, Memo: i.Memo,
 		})
 	}
 	return e, nil

@@ -139,12 +139,12 @@ func (s *Server) pause(ctx context.Context, wait time.Duration) error {
 func (s *Server) movement(x *wire.Happening) spreadsheet.Movement {
 	m := spreadsheet.Movement{Time: x.Time, Height: x.Height, State: string(x.State),
 		Kind: cmp.Or(x.Kind, x.Event), Out: x.Direction == wire.Outward,
-		Fee: (*uint64)(x.Fee), Balance: (*uint64)(x.Balance), Item: x.Item, Memo: x.Memo, Transaction: x.Transaction}
+		Fee: x.Fee, Balance: x.Balance, Item: x.Item, Memo: x.Memo, Transaction: x.Transaction}
 	if x.Estimated {
 		m.Time = 0 // A sheet has no mark for a time that can change.
 	}
 	if !x.RequestsEverything() && !x.RequestsReceiveOnly() { // those amounts stand for no sum
-		m.Amount = (*uint64)(x.Amount)
+		m.Amount = x.Amount
 	}
 	if x.Mint != nil {
 		mint, _ := s.net.MintOf(*x.Mint)
@@ -152,7 +152,7 @@ func (s *Server) movement(x *wire.Happening) spreadsheet.Movement {
 	}
 	if goods, err := intent.ParseKey(x.Item); err == nil && x.Quantity != nil {
 		mint, _ := s.net.MintOf(goods)
-		m.Item = intent.FormatUnits(uint64(*x.Quantity), mint)
+		m.Item = intent.FormatUnits(*x.Quantity, mint)
 	}
 
 	if x.Counterparty != nil {

@@ -35,7 +35,7 @@ func (b longHistory) History(
 			out.Next = strconv.Itoa(n)
 			break
 		}
-		out.History = append(out.History, wire.Happening{State: wire.Settled, Kind: intent.Pay, Memo: strconv.Itoa(n)})
+		out.History = append(out.History, wire.Happening{State: wire.Settled, Kind: "pay", Memo: strconv.Itoa(n)})
 	}
 	return out, nil
 }

@@ -229,12 +229,12 @@ func (f *fake) History(_ context.Context, _ intent.Key, filter wire.HistoryFilte
 	n, entry, amount, balance := uint64(12), uint32(3), uint64(500), uint64(1500)
 	_, other := testWallet(2)
 	return answerOf(f, &wire.History{History: []wire.Happening{
-		{Type: "intent", State: wire.Settled, Time: testTime, ID: &id, Kind: intent.Pay, Height: 7, Slot: 99,
+		{Type: "intent", State: wire.Settled, Time: testTime, ID: &id, Kind: "pay", Height: 7, Slot: 99,
 			Direction: wire.Inward, Counterparty: &other, Mint: &testMint, Amount: &amount,
 			Balance: &balance, Memo: "=rent <b>for</b> May"},
 		{Type: "event", State: wire.Settled, Event: "deposit", Direction: wire.Inward, Number: &n, Mint: &testMint,
 			Entry: &entry, Amount: &amount, Slot: 50, Transaction: "5sig", Due: 8},
-	}, Unsettled: []wire.Happening{{Type: "intent", State: wire.Pending, ID: &id, Kind: intent.Pay,
+	}, Unsettled: []wire.Happening{{Type: "intent", State: wire.Pending, ID: &id, Kind: "pay",
 		Direction: wire.Outward, Mint: &testMint, Amount: &amount,
 		Waits: &wire.Why{Code: intent.Uncovered, Detail: "needs <90>, has 60"}}}, Next: "12"})
 }

@@ -153,7 +153,7 @@ func (f *fixture) wantEachPaidOnce(t *testing.T, current tree, o outbox, net *pr
 
 	for _, row := range slices.Concat(history.History, history.Unsettled) {
 		if row.Type == "intent" {
-			got = append(got, uint64(*row.Amount))
+			got = append(got, *row.Amount)
 		}
 	}
 

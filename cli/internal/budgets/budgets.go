@@ -45,7 +45,7 @@ func ShowPlan(w io.Writer, m intent.Mint, plan *client.BudgetPlan) {
 	const terms = "%-9s%s, to %s, until %s\n"
 
 	if old := plan.Replaced; old != nil {
-		fmt.Fprintf(w, terms, "old", Limit(uint64(old.MaxVolume), m, old.Period), Payees(old.Payees, ", "),
+		fmt.Fprintf(w, terms, "old", Limit(old.MaxVolume, m, old.Period), Payees(old.Payees, ", "),
 			timetext.Moment(old.Expires))
 		fmt.Fprintf(w, "spent    %s, which still counts\n", intent.FormatUnits(spent(old), m))
 	}
@@ -63,10 +63,10 @@ func ShowPlan(w io.Writer, m intent.Mint, plan *client.BudgetPlan) {
 // spent returns what a session has spent in its current period.
 func spent(s *client.StandingSession) uint64 {
 	if s.ConfirmedUsed != nil {
-		return uint64(*s.ConfirmedUsed)
+		return *s.ConfirmedUsed
 	}
 
-	return uint64(s.Used)
+	return s.Used
 }
 
 // mostOf returns the sum of a draft's limits until its end, unless that exceeds any balance. It counts the current
@@ -93,14 +93,14 @@ func Describe(s *client.StandingSession, m intent.Mint) string {
 	}
 
 	return fmt.Sprintf("%s left of %s, %s", intent.FormatUnits(s.Left(), m),
-		Limit(uint64(s.MaxVolume), m, s.Period), renewal)
+		Limit(s.MaxVolume, m, s.Period), renewal)
 }
 
 func renews(s *client.StandingSession) bool { return s.Renews != 0 && s.Renews < s.Expires }
 
 // Remainder returns what the owner must know of a session that does not move to a successor.
 func Remainder(s *client.StandingSession, m intent.Mint) string {
-	text := fmt.Sprintf("no budget moves; it has %s, and has spent %s", Limit(uint64(s.MaxVolume), m, s.Period),
+	text := fmt.Sprintf("no budget moves; it has %s, and has spent %s", Limit(s.MaxVolume, m, s.Period),
 		intent.FormatUnits(spent(s), m))
 	if s.Renews != 0 {
 		text += " in the period that ends " + timetext.Moment(min(s.Renews, s.Expires))
@@ -111,7 +111,7 @@ func Remainder(s *client.StandingSession, m intent.Mint) string {
 
 // command returns the command that sets a session's limit, payees and actions.
 func command(s *client.StandingSession, m intent.Mint) string {
-	text := fmt.Sprintf("paradox budget set %s %s", s.Key, intent.FormatUnits(uint64(s.MaxVolume), m))
+	text := fmt.Sprintf("paradox budget set %s %s", s.Key, intent.FormatUnits(s.MaxVolume, m))
 	if s.Period.Number() > 0 {
 		text += " --per " + string(s.Period)
 	}

@@ -60,5 +60,5 @@ func (h *Host) prepare(ctx context.Context, a *network.Amendment, release string
 		return err
 	}
 
-	return testnet.AddPurseBy(ctx, h.home, after, *a.Mint)
+	return testnet.AddPurse(ctx, h.home, after, *a.Mint)
 }

@@ -204,7 +204,7 @@ func (c *counter) do(seed byte, m wire.VaultMove) *wire.VaultDraft {
 	d, before := c.draft(m), c.lamports(seed)
 	c.send(seed, d)
 
-	if after := c.lamports(seed); after+uint64(d.Cost) < before {
+	if after := c.lamports(seed); after+d.Cost < before {
 		c.t.Errorf("%s took %d lamports, want at most the %d of its draft", d.Move, before-after, d.Cost)
 	}
 	return d

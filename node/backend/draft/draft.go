@@ -162,7 +162,7 @@ func (dr *Drafter) unfinishedHeight(ctx context.Context, w *wire.VaultWallet) (*
 	s := dr.Engine.Status()
 	differs := func(f wire.VaultFunds) bool {
 		e, _, err := s.Opening.Account(w.Wallet, f.Mint)
-		return f.Entry != nil && (err != nil || e.Balance != uint64(f.Entry.Holds))
+		return f.Entry != nil && (err != nil || e.Balance != f.Entry.Holds)
 	}
 	if s.Synced && s.Opening != nil && !slices.ContainsFunc(w.Mints, differs) {
 		return nil, nil

@@ -132,7 +132,7 @@ func TestAnEntryIsClosedOnlyWhenNothingCanBeInIt(t *testing.T) {
 	c.do(alice, ask(alice, wire.MoveWithdraw, 0))
 	entry, before := c.has(alice, 0, 100).Entry, c.lamports(bank)
 	c.do(alice, closing)
-	if got := c.lamports(bank) - before; !entry.Ready || got != uint64(entry.Rent) {
+	if got := c.lamports(bank) - before; !entry.Ready || got != entry.Rent {
 		t.Errorf("got %d lamports back for the entry %+v, want it ready, and its rent back", got, entry)
 	}
 }

@@ -248,7 +248,7 @@ func (w *world) reserves(t *testing.T) *inspect.ReserveReport {
 		var has wire.Wallet
 		w.fetch(t, len(w.nodes)-1, "/api/wallets/"+o.String(), &has)
 		for _, e := range has.Entries {
-			balances = append(balances, inspect.Balance{Mint: e.Mint, Entry: e.Number, Owner: o, Amount: uint64(e.Balance)})
+			balances = append(balances, inspect.Balance{Mint: e.Mint, Entry: e.Number, Owner: o, Amount: e.Balance})
 		}
 	}
 

@@ -360,7 +360,7 @@ func (s *soak) checkBalances(t *testing.T, settled map[intent.ID]intent.Key) {
 
 			s.w.fetch(t, n, "/api/wallets/"+owner.String(), &got)
 
-			if len(got.Entries) != 1 || uint64(got.Entries[0].Balance) != units {
+			if len(got.Entries) != 1 || got.Entries[0].Balance != units {
 				t.Errorf("%s at %s: got the entries %+v, want one with %d units", owner, node.Name, got.Entries, units)
 			}
 		}
