@@ -1,4 +1,6 @@
-// Sends requests to nodes with `node:http` and `node:https`, which take much less processor time than Node's `fetch`.
+// Sends requests to nodes with `node:http` and `node:https`, which take less processor time than Node's `fetch`. On
+// Node 26, a payment takes 17 ms with them and 20 ms with `fetch` (the row `payment-js` of docs/performance.md). To
+// measure that again, set PACKAGES_FROM to a checkout in which `hasPlainFetch` returns false.
 // A program may have replaced `fetch`, or given it a proxy, a certificate authority or an interceptor. No request may
 // bypass those, so the client chooses this transport by itself only if `hasPlainFetch` finds `fetch` unchanged.
 // Browser bundles include this module too, so it imports only types, and loads Node's modules at run time.
