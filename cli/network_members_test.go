@@ -147,7 +147,11 @@ func TestEvidenceIsListed(t *testing.T) {
 	}))
 	defer h.Close()
 	s.expect(0, "no member contradicted itself", "evidence", "--node", h.URL)
-	answer = `{"evidence":[{"member":"11111111111111111111111111111112","name":"m2","height":7,"epoch":0,"generation":1,"votes":[{"kind":"commit","view":1,"digest":"aa"},{"kind":"commit","view":1,"digest":"bb"}],"proof":"a2"}]}`
+	a, b := strings.Repeat("aa", 32), strings.Repeat("bb", 32)
+	answer = `{"evidence":[{"member":"11111111111111111111111111111112","name":"m2","height":7,"epoch":0,"generation":1,
+		"votes":[{"kind":"commit","view":1,"digest":"` + a + `"},{"kind":"commit","view":1,"digest":"` + b + `"}],
+		"proof":"a2"}]}`
+	s.expect(0, "view 1  "+b+"\n", "evidence", "--node", h.URL)
 	s.expect(0, "m2 at height 7", "evidence", "--node", h.URL)
 	s.expect(0, `"proof":"a2"`, "evidence", "--json", "--node", h.URL)
 }
