@@ -36,9 +36,11 @@ func TestThePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 	virtual(thePreferredEndpointAloneProvesNothingToAWallet)(t)
 }
 
+func vouchForAny([]vault.Member) bool { return true }
+
 func thePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 	w := newWorld(t, 4, 1)
-	want, err := w.wallet.Members(t.Context())
+	want, err := w.wallet.VouchedMembers(t.Context(), vouchForAny)
 	must(t, err)
 
 	urls := []string{w.proxy(rpctest.Faults{Rewrite: forgeAccounts}).URL()}
@@ -49,7 +51,8 @@ func thePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 		defer pool.Close()
 		c := wallet.New(wallet.Config{RPC: pool, Addresses: w.addr})
 
-		if got, err := c.Members(t.Context()); !errors.Is(err, wantErr) || err == nil && !slices.Equal(got, want) {
+		got, err := c.VouchedMembers(t.Context(), vouchForAny)
+		if !errors.Is(err, wantErr) || err == nil && !slices.Equal(got, want) {
 			t.Errorf("%d endpoints: got the members %v, %v, want the true ones or %v", len(urls), got, err, wantErr)
 		}
 		if _, ok, err := c.SettledDigest(t.Context(), chain.Founding(w.file), 1); ok || err != nil {
@@ -77,7 +80,7 @@ func TestAnEndpointGainsNothingByUsingUpTheOthersTime(t *testing.T) {
 			return ctx
 		}
 
-		if got, err := c.Members(second()); err == nil {
+		if got, err := c.VouchedMembers(second(), vouchForAny); err == nil {
 			t.Errorf("got the members %v, want an error", got)
 		}
 		if _, ok, err := c.SettledDigest(second(), chain.Founding(w.file), 1); ok {

@@ -199,7 +199,7 @@ func idIn(t *testing.T, c *cluster, s *intent.Signed) intent.ID {
 func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 	c.t.Helper()
 	var events []string
-	paid := map[wire.Direction][]intent.ID{}
+	paid := map[string][]intent.ID{}
 	after := ""
 	for range 10 {
 		p := read[wire.History](c, 0, "/api/wallets/"+w.Public.String()+"/history?limit=2&after="+after)
@@ -209,8 +209,9 @@ func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 				continue
 			}
 
-			want := map[wire.Direction]wire.Decimal{wire.Outward: 1000, wire.Inward: 10}[h.Direction]
-			if h.Kind != intent.Pay || h.Height == 0 || h.Counterparty == nil || *h.Counterparty != other.Public || h.Amount == nil || *h.Amount != want {
+			want := map[string]uint64{wire.Outward: 1000, wire.Inward: 10}[h.Direction]
+			if h.Kind != string(intent.Pay) || h.Height == 0 || h.Counterparty == nil || *h.Counterparty != other.Public ||
+				h.Amount == nil || *h.Amount != want {
 				c.t.Errorf("got %+v, want a payment of %d base units with %s", h, want, other.Public)
 			}
 			if h.State != wire.Settled || h.Time == 0 || h.Balance == nil {
@@ -239,7 +240,7 @@ func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 			c.t.Errorf("the newest entry has the balance %d, want the wallet's own, %d", *got.History[0].Balance, now)
 		}
 	}
-	for direction, want := range map[wire.Direction][]intent.ID{wire.Outward: {ids[4], ids[2], ids[0]},
+	for direction, want := range map[string][]intent.ID{wire.Outward: {ids[4], ids[2], ids[0]},
 		wire.Inward: {ids[5], ids[3], ids[1]}} {
 		if got := paid[direction]; !slices.Equal(got, want) {
 			c.t.Errorf("history, %s: got %v, want %v", direction, got, want)
@@ -382,7 +383,7 @@ func TestTheAPIShowsEveryEventOfTheVault(t *testing.T) {
 		page := read[wire.VaultEvents](c, 0, "/api/vault/events?limit=2&after="+after)
 		for _, v := range page.Events {
 			e, err := ledger.ParseEvent(v.Event)
-			if err != nil || uint64(v.Number) != cut.Number+1 || e.Slot != v.Slot {
+			if err != nil || v.Number != cut.Number+1 || e.Slot != v.Slot {
 				t.Fatalf("got event %+v, %v, want number %d", v, err, cut.Number+1)
 			}
 			cut, kinds[v.Kind] = ledger.Cut{Number: cut.Number + 1, Hash: e.Next(cut.Hash)}, true
