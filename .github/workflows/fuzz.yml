@@ -11,10 +11,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/tools
       - run: make fuzz FUZZMINUTES=240 # the rest of the job's time is for compiling
-      - uses: actions/upload-artifact@v6 # a finding is an input that the change which mends it adds to the tests
+      - uses: actions/upload-artifact@v7 # a finding is an input that the change which mends it adds to the tests
         if: failure()
         with:
           name: findings

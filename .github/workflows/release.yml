@@ -11,7 +11,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: ./.github/actions/tools
@@ -23,12 +23,12 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/tools
         with:
           cache: "false"
       - run: make packages VERSION="${GITHUB_REF_NAME#v}"
-      - uses: actions/upload-artifact@v6 # before the rehearsal, whose registries have dependencies without a lock file
+      - uses: actions/upload-artifact@v7 # before the rehearsal, whose registries have dependencies without a lock file
         with:
           name: packages
           path: dist/packages
@@ -42,7 +42,7 @@ jobs:
       contents: write
       packages: write
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/tools
@@ -77,11 +77,11 @@ jobs:
       contents: read
       id-token: write # for trusted publishing
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/tools
         with:
           cache: "false"
-      - uses: actions/download-artifact@v6
+      - uses: actions/download-artifact@v8
         with:
           name: packages
           path: dist/packages

@@ -11,7 +11,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/tools
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: make soak DURATION=1h

@@ -11,9 +11,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/tools
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: program/validator
           key: validator-4.2.2
