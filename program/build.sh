@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# Builds vault.so from vault/: `build.sh` writes vault.so and vault.so.json, `build.sh --check` rebuilds beside them and compares,
-# `build.sh --vault FILE` writes the program to another file and keeps in FILE.d what the next build needs.
-# ed25519.so and relay.so, with which the tests call ed25519/ and the vault on the virtual machine, are built and compared with it, and so is
-# testwallet.so, the program-derived wallet of test networks.
+# Builds the vault program.
+#   build.sh                writes vault.so, and the programs that serve tests: ed25519.so, relay.so and testwallet.so
+#   build.sh --check        rebuilds those four, and fails unless they are the committed ones and vault.so is the last released build
+#   build.sh --released     rebuilds each build in released/builds.txt from its commit, and fails if one has another hash
+#   build.sh --vault FILE   writes only the vault, to FILE, and keeps in FILE.d what the next build needs
 #
-# Needs rustup and a C compiler, for crates that run at build time. rust-toolchain.toml pins the compiler, Cargo.lock every crate, and
-# both decide the bytes, so that any machine makes the same. Exit: 0 built, or the committed bytes are what the source makes; 1 otherwise.
+# The programs are compiled with the Rust of the last released build, or with $VAULT_RUST, and the linker with that of rust-toolchain.toml.
+# The programs' compiler and Cargo.lock decide the bytes, so that any machine makes the same.
+# Needs rustup and a C compiler, for crates that run at build time, and --released needs the git history.
 set -euo pipefail
 cd "$(dirname "$0")"
 
@@ -14,13 +16,22 @@ readonly link_target=${LINK_TARGET_DIR:-$PWD/target} # kept between builds: the 
 
 say() { echo "program/build.sh: $*" >&2; }
 
-# The pinned toolchain with the source of core. rustup installs it where it is missing.
-install_toolchain() {
-  command -v rustup > /dev/null || { say "rustup is missing; install it, from your system's packages or as rustup's own page says"; exit 1; }
-  [ -d "$(sysroot 2> /dev/null)/lib/rustlib/src/rust/library/core" ] || rustup toolchain install
+fail() { say "$@"; exit 1; }
+
+builds() { grep -v '^#' released/builds.txt; }
+
+read -r _ last_sum last_rust _ < <(builds | tail -n 1)
+readonly last_sum rust=${VAULT_RUST:-$last_rust}
+
+# rustup installs what is missing of the linker's toolchain, and of the programs' compiler with the source of core.
+install_toolchains() {
+  command -v rustup > /dev/null || fail "rustup is missing; install it, from your system's packages or as rustup's own page says"
+  cargo --version > /dev/null 2>&1 || rustup toolchain install --no-self-update
+  [ -d "$(sysroot 2> /dev/null)/lib/rustlib/src/rust/library/core" ] ||
+    rustup toolchain install "$rust" --no-self-update --profile minimal --component rust-src
 }
 
-sysroot() { rustc --print sysroot; }
+sysroot() { rustc "+$rust" --print sysroot; }
 
 # build PACKAGE DIR OUT [OPTION...]: compiles into OUT, with DIR for what lies between and cargo's options.
 build() {
@@ -33,9 +44,9 @@ build() {
   # core is built from the toolchain's own source: rustup ships none for this target. Panic messages name no place, and no path of this
   # machine enters the bytes.
   RUSTC_BOOTSTRAP=1 CARGO_TARGET_DIR=$dir RUSTFLAGS="-Z location-detail=none" \
-    cargo build --quiet --locked --release --package "$package" --target $target -Z build-std=core "$@"
+    cargo "+$rust" build --quiet --locked --release --package "$package" --target $target -Z build-std=core "$@"
 
-  # link loads the toolchain's LLVM at run time and tries every library that is named like one, so it is shown one alone.
+  # link loads that compiler's LLVM at run time and tries every library that is named like one, so it is shown one alone.
   mkdir -p "$dir/llvm"
   ln -sf "$(sysroot)"/lib/libLLVM.so.* "$dir/llvm/"
   CARGO_TARGET_DIR=$link_target cargo build --quiet --locked --package link
@@ -52,49 +63,46 @@ build_all() {
 
 sum() { sha256sum "$1" | cut -d' ' -f1; }
 
-pin() {
-  cat > vault.so.json <<EOF
-{
-  "sha256": "$(sum vault.so)",
-  "bytes": $(stat -c %s vault.so),
-  "sbpf": 3,
-  "target": "$target",
-  "rustc": "$(rustc --version)",
-  "recipe": "program/build.sh"
-}
-EOF
-}
-
-field() { sed -n "s/^ *\"$1\": \"\{0,1\}\(.*[^\",]\)\"\{0,1\},\{0,1\}$/\1/p" vault.so.json; }
-
 check() {
-  local have want
-  want=$(sum vault.so)
-  [ "$(field sha256)" = "$want" ] || { say "vault.so is not the file that vault.so.json names"; exit 1; }
+  local so
+  [ "$(sum vault.so)" = "$last_sum" ] || fail "vault.so is not the last build in released/builds.txt; README.md says how a build is released"
 
   build_all
-  for so in ed25519.so relay.so testwallet.so; do
-    cmp -s "$tmp/$so" "$so" || { say "the source makes another $so; run program/build.sh and commit what it writes"; exit 1; }
+  for so in vault.so ed25519.so relay.so testwallet.so; do
+    cmp -s "$tmp/$so" "$so" || fail "the source makes another $so; README.md says how a build is released"
   done
-  have=$(sum "$tmp/vault.so")
-  [ "$have" = "$want" ] || { say "the source makes other bytes: $have, committed $want; run program/build.sh and commit what it writes"; exit 1; }
-  say "vault.so is what its source makes ($want)"
+  say "vault.so is what its source makes ($last_sum)"
+}
+
+# Each released build is made by the script, the linker and the lock file of its own commit.
+check_released() {
+  local revision want compiler commit have
+  while read -r -u 3 revision want compiler commit; do
+    git cat-file -e "$commit" || fail "the history lacks $commit; a shallow clone needs git fetch --unshallow"
+    mkdir "$tmp/$want"
+    git archive "$commit" . | tar -x -m -C "$tmp/$want" # with new times, or cargo would keep the linker of the build before
+
+    VAULT_RUST=$compiler LINK_TARGET_DIR=$tmp/link "$tmp/$want/build.sh" --vault "$tmp/$want.so"
+    have=$(sum "$tmp/$want.so")
+    [ "$have" = "$want" ] || fail "commit $commit makes $have, but revision $revision was released as $want"
+    say "revision $revision is what commit $commit makes ($want)"
+  done 3< <(builds)
 }
 
 main() {
-  install_toolchain
+  install_toolchains
   tmp=$(mktemp -d)
   trap 'rm -rf "$tmp"' EXIT
   case "${1:-}" in
     "") # one command a line: in a list with && a failure within build_all would not end the script
       build_all
       cp "$tmp"/{vault,ed25519,relay,testwallet}.so .
-      pin
       say "vault.so $(sum vault.so)"
       ;;
     --check) check ;;
+    --released) check_released ;;
     --vault) mkdir -p "$2.d" && build vault "$2.d" "$2" ;;
-    *) say "usage: build.sh [--check | --vault FILE]"; exit 1 ;;
+    *) fail "usage: build.sh [--check | --released | --vault FILE]" ;;
   esac
 }
 

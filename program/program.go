@@ -1,5 +1,5 @@
 // Package program holds the vault program as it is deployed: the bytes of
-// vault.so, built from src by build.sh. Beside it lies the wallet program of
+// vault.so, built from vault/ by build.sh. Beside it lies the wallet program of
 // test networks, which no other network needs.
 package program
 

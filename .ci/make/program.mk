@@ -1,11 +1,14 @@
 ##@ The vault program
-.PHONY: program rust miri program-mutants svm-deps svm-test validator validator-test
+.PHONY: program program-released rust miri program-mutants svm-deps svm-test validator validator-test
 
 NIGHTLY  ?= nightly-2026-11-11
 VALIDATOR = program/validator/bin/solana-test-validator
 
-program: ## build the vault program and pin program/vault.so (CHECK=--check to compare instead)
+program: ## build program/vault.so (CHECK=--check to compare instead; needs rustup)
 	program/build.sh $(CHECK)
+
+program-released: ## rebuild each released build of the vault program from its commit (needs rustup and the git history)
+	program/build.sh --released
 
 rust: ## format, clippy and unit tests of the vault program and its linker (needs rustup)
 	cd program && { cargo clippy --version > /dev/null 2>&1 || rustup toolchain install; }

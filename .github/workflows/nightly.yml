@@ -32,3 +32,13 @@ jobs:
       - uses: ./.github/actions/tools
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run ${{ matrix.name }}
+
+  # Each released build of the vault program must still be what its commit makes.
+  program:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - run: make program-released

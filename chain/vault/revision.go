@@ -6,6 +6,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/program/released"
 )
 
 // A Revision is one published form of the vault program. A program cannot be replaced, so a network
@@ -22,9 +23,6 @@ const (
 	LatestRevision = Revision2
 )
 
-// revision1Code is the SHA-256 of revision 1's code, in hexadecimal.
-const revision1Code = "91eb2e2c10202c4a483e8ac9fee6236ea863447f40a77fe1a156d0980356aaab"
-
 // ModelText returns what the localnet shows as the code of a revision's model.
 func (r Revision) ModelText() string {
 	if r == Revision1 {
@@ -36,7 +34,11 @@ func (r Revision) ModelText() string {
 // RevisionOf returns the revision of the code hash in a network file, which is that of the program
 // or of its model. Code that this release does not know counts as the latest revision.
 func RevisionOf(codeHash intent.Hash) Revision {
-	if codeHash.Hex() == revision1Code || codeHash == sha256.Sum256([]byte(Revision1.ModelText())) {
+	if r := released.Revision(codeHash); r != 0 {
+		return Revision(r)
+	}
+
+	if codeHash == sha256.Sum256([]byte(Revision1.ModelText())) {
 		return Revision1
 	}
 	return LatestRevision

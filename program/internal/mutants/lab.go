@@ -31,7 +31,8 @@ func newLab(ctx context.Context, tests string) (*lab, error) {
 
 	l.link, err = filepath.Abs(filepath.Join(programDir, "target"))
 	if err == nil {
-		err = l.copy(ctx, "Cargo.toml", "Cargo.lock", "rust-toolchain.toml", "build.sh", "vault", "ed25519", "link")
+		err = l.copy(ctx, "Cargo.toml", "Cargo.lock", "rust-toolchain.toml", "build.sh",
+			"released", "vault", "ed25519", "link")
 	}
 	if err == nil {
 		l.likely, err = newLikely(testsDir)

@@ -2,7 +2,7 @@
 //!
 //! Three parts that others maintain do the work. `bpf-linker` merges the
 //! bitcode, drops what the entry point does not reach and generates BPF code
-//! with the toolchain's own LLVM. `sbpf-linker` relinks that object to the
+//! with the LLVM of the vault's compiler. `sbpf-linker` relinks that object to the
 //! layout of SIMD-0189 with the static syscalls of SIMD-0178. `solana-sbpf`,
 //! the loader and verifier of Agave, then checks the result with every other
 //! version switched off, so that a program that leaves here is one that a
@@ -12,7 +12,7 @@ use std::ffi::CString;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail, ensure};
-// Resolves LLVM's symbols in the shared library of the running toolchain.
+// Resolves LLVM's symbols in the shared library of the vault's compiler.
 use aya_rustc_llvm_proxy as _;
 use bpf_linker::{Cpu, Linker, LinkerInput, LinkerOptions, OptLevel, OutputType};
 use sbpf_linker::{OptimizationConfig, ProgramOptions, SbpfArch, SbpfLinkerError, link_program};
