@@ -31,7 +31,7 @@ svm-test: svm-deps ## the vault program on the Solana VM, and a network on it
 validator: ## the real solana-test-validator, unless it is in the PATH: built from source in an hour (needs rustup)
 	command -v solana-test-validator || $(MAKE) --no-print-directory $(VALIDATOR)
 
-$(VALIDATOR): # the last version that builds from the registry; compiled fast rather than to be fast
+$(VALIDATOR): # the last version that builds from the registry; with the Rust that is known to build it, and compiled fast rather than to be fast
 	.ci/apt clang libclang-dev protobuf-compiler libudev-dev libssl-dev cmake pkg-config
 	rustup toolchain install 1.98.1 --profile minimal
 	CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16 CARGO_PROFILE_RELEASE_STRIP=debuginfo \
