@@ -1,11 +1,14 @@
 ##@ The vault program
-.PHONY: program rust miri program-mutants svm-deps svm-test validator validator-test
+.PHONY: program program-released rust miri program-mutants svm-deps svm-test validator validator-test
 
 NIGHTLY  ?= nightly-2026-11-11
 VALIDATOR = program/validator/bin/solana-test-validator
 
-program: ## build the vault program and pin program/vault.so (CHECK=--check to compare instead)
+program: ## build program/vault.so (CHECK=--check to compare instead; needs rustup)
 	program/build.sh $(CHECK)
+
+program-released: ## rebuild each released build of the vault program from its commit (needs rustup and the git history)
+	program/build.sh --released
 
 rust: ## format, clippy and unit tests of the vault program and its linker (needs rustup)
 	cd program && { cargo clippy --version > /dev/null 2>&1 || rustup toolchain install; }
@@ -28,7 +31,7 @@ svm-test: svm-deps ## the vault program on the Solana VM, and a network on it
 validator: ## the real solana-test-validator, unless it is in the PATH: built from source in an hour (needs rustup)
 	command -v solana-test-validator || $(MAKE) --no-print-directory $(VALIDATOR)
 
-$(VALIDATOR): # the last version that builds from the registry; compiled fast rather than to be fast
+$(VALIDATOR): # the last version that builds from the registry; with the Rust that is known to build it, and compiled fast rather than to be fast
 	.ci/apt clang libclang-dev protobuf-compiler libudev-dev libssl-dev cmake pkg-config
 	rustup toolchain install 1.98.1 --profile minimal
 	CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16 CARGO_PROFILE_RELEASE_STRIP=debuginfo \
