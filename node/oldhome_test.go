@@ -46,6 +46,8 @@ type oldHome struct {
 	isSkipping bool
 	// isKeyed is set while heights are stored as releases before 0.4.0 did: without tables, and with whole rounds.
 	isKeyed bool
+	// lacksTraits is set while heights are stored as releases up to 0.11.0 did.
+	lacksTraits bool
 
 	// These are open while the node is stopped.
 	store   *storage.Store
@@ -254,6 +256,10 @@ func (h *oldHome) record(tx *storage.Batch, p *batch.Proposal) {
 
 		if h.isKeyed { // Rows that repeat cannot form tables, so each record of the height gets a key.
 			h.must(h.records.SetOutcome(tx, b.ID, settled))
+		}
+
+		if !h.lacksTraits {
+			h.records.AddTraits(tx, height, &b.Signed.Intent, &payees[i])
 		}
 
 		histories.Add(b.Signed.From, uint32(leaf), b.ID)

@@ -153,6 +153,8 @@ func readRequests() map[string][]string {
 			history, history + "?format=csv&all=true", history + "?kind=pay&direction=in&memo=order&since={since}",
 			history + "?kind=pay&direction=out&with={collector}", "/api/wallets/{mint}/history",
 			"/api/wallets/{collector}/history?limit=3", "/api/wallets/{collector}/history?memo=order",
+			"/api/wallets/{collector}/history?direction=in", "/api/wallets/{collector}/history?with={key}",
+			"/api/wallets/{collector}/history?kind=deposit", "/api/wallets/{collector}/history?until={since}",
 		},
 		"/api/wallets/{key}":    {"/api/wallets/{key}", "/api/wallets/{collector}?after={last items}"},
 		"/api/items/{item}":     {"/api/items/{item}?limit=1", "/api/items/{item}?after=3"},
@@ -167,8 +169,6 @@ func readRequests() map[string][]string {
 // unmeasuredReads has the routes and requests that may grow or that this home cannot answer, each with the reason.
 func unmeasuredReads() map[string]string {
 	return map[string]string{
-		"/api/wallets/{collector}/history?memo=order": "a filter reads the wallet's own rows, at most 512 intents a page",
-
 		"/api/events":              "a stream of what is new",
 		"/api/intents/{id}/events": "a stream of the answers of /api/intents/{id}",
 

@@ -29,6 +29,7 @@ type heightDraft struct {
 	indexes  []uint32 // indexes has the leaf's index of each row of outcomes.
 	parties  []byte
 	balances []byte
+	traits   []byte
 	result   bool // result is set once the batch has the height's result.
 }
 
@@ -66,7 +67,11 @@ func (d *draft) Commit(batch *storage.Batch, commit func() error) error {
 			return err
 		}
 
-		s.setTables(batch, height, [tableKinds][]byte{h.outcomes, h.walletRows(), h.balances})
+		if len(h.traits) != len(h.indexes)*traitRowSize {
+			h.traits = nil
+		}
+
+		s.setTables(batch, height, [tableKinds][]byte{h.outcomes, h.walletRows(), h.balances, h.traits})
 		added = append(added, indexedHeight{height, subjectsOf(h.outcomes, h.balances)})
 	}
 

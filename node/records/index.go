@@ -95,9 +95,8 @@ func (st *indexState) last() uint64 {
 // An indexLayout says where an index is stored, and which subjects it has.
 type indexLayout struct {
 	runPrefix, pagePrefix byte
-	// subjectsOf gets a height's rows of table, and those of its balances.
-	table      tableKind
-	subjectsOf func(rows, balances []byte) []uint64
+	// subjectsAt reads the subjects of a height, in ascending order.
+	subjectsAt func(s *Store, height uint64) ([]uint64, error)
 	// restore returns the state at a start, given the stored runs.
 	restore func(x *index, stored []run) (indexState, error)
 }
@@ -105,7 +104,8 @@ type indexLayout struct {
 // An index is shared by all Stores of a data directory.
 type index struct {
 	indexLayout
-	wallets *index // wallets is the second index (walletindex.go). It is nil in that one.
+	// wallets and traits are the indexes of walletindex.go and traitindex.go. They are nil in those.
+	wallets, traits *index
 
 	store   *Store
 	pages   *lru.Cache[pageID, []byte]
@@ -138,9 +138,10 @@ func sharedIndex(s *Store) *index {
 	x := &index{store: s, pages: pages, runRows: runRows, spare: s.store.Spare, floor: new(atomic.Uint64)}
 	x.indexLayout = indexLayout{
 		runPrefix: runPrefix, pagePrefix: runPagePrefix,
-		table: outcomeTable, subjectsOf: subjectsOf, restore: (*index).fillHoles,
+		subjectsAt: withBalances(outcomeTable, subjectsOf), restore: (*index).fillHoles,
 	}
 	x.wallets = newWalletIndex(x)
+	x.traits = newTraitIndex(x)
 
 	x, _ = s.store.Shared(indexKey{}, x).(*index)
 	return x

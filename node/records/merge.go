@@ -29,7 +29,7 @@ const (
 // of pruned heights. It reads and writes nothing if no merge is due. Other calls go on meanwhile, and a crash or the
 // end of ctx loses only the work of one merge. With little disk space to spare, it merges only small runs.
 func (s *Store) MergeIndex(ctx context.Context) error {
-	return errors.Join(s.index.mergeDue(ctx), s.index.wallets.mergeDue(ctx))
+	return errors.Join(s.index.mergeDue(ctx), s.index.wallets.mergeDue(ctx), s.index.traits.mergeDue(ctx))
 }
 
 func (x *index) mergeDue(ctx context.Context) error {

@@ -137,12 +137,12 @@ func (x *index) rebuild(st *indexState, last uint64) error {
 			return false
 		}
 
-		rows, err := x.store.rowsOf(height, x.table, balanceTable)
+		subjects, err := x.subjectsAt(x.store, height)
 		if bad = x.store.orGap(height, err); bad != nil {
 			return false
 		}
 
-		st.recent = append(st.recent, indexedHeight{height, x.subjectsOf(rows[x.table], rows[balanceTable])})
+		st.recent = append(st.recent, indexedHeight{height, subjects})
 		if x.fillsRun(st.recent) {
 			bad = x.flush(st)
 		}
@@ -161,6 +161,15 @@ func (x *index) flush(st *indexState) error {
 	r := x.setRun(batch, st.recent)
 	st.runs, st.covered, st.recent = append(st.runs, r), r.last, nil
 	return batch.Commit(storage.Durable)
+}
+
+// withBalances returns the subjectsAt of an index whose subjects come from one table and the balances.
+func withBalances(kind tableKind, of func(rows, balances []byte) []uint64) func(*Store, uint64) ([]uint64, error) {
+	return func(s *Store, height uint64) ([]uint64, error) {
+		rows, err := s.rowsOf(height, kind, balanceTable)
+
+		return of(rows[kind], rows[balanceTable]), err
+	}
 }
 
 // rowsOf returns all rows of some tables of a height.

@@ -46,6 +46,8 @@ const (
 
 	walletRunPrefix     = 'M' // as runPrefix, for the index of wallets
 	walletRunPagePrefix = 'N' // as runPagePrefix
+	traitRunPrefix      = 'O' // as runPrefix, for the index of traits
+	traitRunPagePrefix  = 'Q' // as runPagePrefix
 
 	damagedPrefix = 'L' // height -> nothing: a record of it cannot be read, so it is a gap
 

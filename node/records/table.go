@@ -11,7 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// The history of a settled height is three sorted tables with rows of a fixed size (doc.go). The height's
+// The history of a settled height is four tables with rows of a fixed size (doc.go). The height's
 // head has the number of rows of each, and the first key of each page. A short table is in the head itself.
 
 // A tableKind is one of the tables of a height.
@@ -21,6 +21,7 @@ const (
 	outcomeTable tableKind = iota
 	walletTable
 	balanceTable
+	traitTable // traitTable is in the order of the leaves. Heights of 0.11.0 and earlier lack it.
 	tableKinds
 )
 
@@ -42,6 +43,8 @@ func (k tableKind) sizes() (row, key int) {
 		return outcomeRowSize, idSize
 	case walletTable:
 		return walletRowSize, walletRowSize
+	case traitTable:
+		return traitRowSize, 0
 	default:
 		return balanceRowSize, entryKeySize
 	}
@@ -166,6 +169,9 @@ func (s *Store) table(height uint64, kind tableKind) (table, error) {
 // parseHead returns the number of rows of one table, and its part of a head.
 func parseHead(head []byte, want tableKind) (rows int, part []byte, ok bool) {
 	for kind := range want + 1 {
+		if kind == traitTable && len(head) == 0 {
+			return 0, nil, true
+		}
 		if len(head) < 4 {
 			return 0, nil, false
 		}

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -18,17 +19,20 @@ import (
 // that are stored, so it cannot outlast them. Every table above it may have any wallet.
 
 func newWalletIndex(of *index) *index {
+	return newLateIndex(of, indexLayout{
+		runPrefix: walletRunPrefix, pagePrefix: walletRunPagePrefix, subjectsAt: withBalances(walletTable, walletSubjects),
+	})
+}
+
+// newLateIndex returns an index that IndexWallets fills.
+func newLateIndex(of *index, layout indexLayout) *index {
 	scanner := *of.store
 	scanner.index = of
 	scanner.uncached = true
 
-	return &index{
-		store: &scanner, runRows: runRows, spare: of.spare, floor: of.floor,
-		indexLayout: indexLayout{
-			runPrefix: walletRunPrefix, pagePrefix: walletRunPagePrefix,
-			table: walletTable, subjectsOf: walletSubjects, restore: (*index).stopAtHole,
-		},
-	}
+	layout.restore = (*index).stopAtHole
+
+	return &index{indexLayout: layout, store: &scanner, runRows: runRows, spare: of.spare, floor: of.floor}
 }
 
 // walletSubjects returns the subjects of a height's wallets and of the entries that it paid, in ascending order.
@@ -71,8 +75,8 @@ func (x *index) stopAtHole(stored []run) (st indexState, _ error) {
 	return st, nil
 }
 
-// IndexWallets adds the heights that the index of wallets lacks. It calls progress with the watermark after each step.
-// Reads go on meanwhile, and a crash or the end of ctx loses at most the work for one run.
+// IndexWallets adds the heights that the indexes of wallets and of traits lack. It calls progress with a watermark after
+// each step. Reads go on meanwhile, and a crash or the end of ctx loses at most the work for one run.
 func (s *Store) IndexWallets(ctx context.Context, progress func(height uint64)) error {
 	for ctx.Err() == nil {
 		height, err := s.index.wallets.extend()
@@ -80,11 +84,16 @@ func (s *Store) IndexWallets(ctx context.Context, progress func(height uint64)) 
 			return fmt.Errorf("indexing the heights of wallets: %w", err)
 		}
 
-		if height == 0 {
+		ofTraits, err := s.index.traits.extend()
+		if err != nil {
+			return fmt.Errorf("indexing the traits of intents: %w", err)
+		}
+
+		if height == 0 && ofTraits == 0 {
 			return nil
 		}
 
-		progress(height)
+		progress(cmp.Or(height, ofTraits))
 	}
 
 	return ctx.Err()

@@ -61,13 +61,29 @@ func sortedByIndex(list []byte) []byte {
 // WalletIntents visits a wallet's intents of a height whose index is below a bound, the highest first, until fn returns false.
 // It can find that the height is damaged, so the caller reads the gaps afterwards.
 func (s *Store) WalletIntents(w intent.Key, height uint64, below uint32, fn func(index uint32, id intent.ID) bool) error {
+	_, err := s.SiftIntents(w, Sieve{}, height, below, fn)
+	return err
+}
+
+// SiftIntents is WalletIntents for at least the intents that a sieve selects. It returns how many it has passed over.
+func (s *Store) SiftIntents(
+	w intent.Key, sieve Sieve, height uint64, below uint32, fn func(index uint32, id intent.ID) bool,
+) (skipped int, _ error) {
 	list, err := s.bucket.Get(walletKey(w, height))
 	if err != nil {
-		return s.orGap(height, err)
+		return 0, s.orGap(height, err)
 	}
-	if list == nil {
-		return s.orGap(height, s.walletRows(w, height, below, fn))
+	if list != nil {
+		return 0, visitKeyed(list, below, fn)
 	}
+
+	skipped, err = s.walletRows(w, sieve.meshFor(w), height, below, fn)
+
+	return skipped, s.orGap(height, err)
+}
+
+// visitKeyed is WalletIntents for the record of a height without tables.
+func visitKeyed(list []byte, below uint32, fn func(uint32, intent.ID) bool) error {
 	if len(list)%walletIntentSize != 0 {
 		return errDecode
 	}
@@ -82,31 +98,49 @@ func (s *Store) WalletIntents(w intent.Key, height uint64, below uint32, fn func
 	return nil
 }
 
-// walletRows is WalletIntents for a height with tables.
-func (s *Store) walletRows(w intent.Key, height uint64, below uint32, fn func(uint32, intent.ID) bool) error {
+// walletRows is SiftIntents for a height with tables.
+func (s *Store) walletRows(
+	w intent.Key, m mesh, height uint64, below uint32, fn func(uint32, intent.ID) bool,
+) (skipped int, _ error) {
 	wallets, err := s.table(height, walletTable)
 	if err != nil || wallets.rows == 0 {
-		return err
+		return 0, err
 	}
 	outcomes, err := s.table(height, outcomeTable)
 	if err != nil || outcomes.rows == 0 { // it has been pruned just now
-		return err
+		return 0, err
+	}
+	traits, err := s.table(height, traitTable)
+	if err != nil {
+		return 0, err
 	}
 
 	end, err := wallets.search(binary.BigEndian.AppendUint32(w[:], below))
 	if err != nil {
-		return err
+		return 0, err
 	}
 	for position := end - 1; position >= 0; position-- {
 		row, err := wallets.row(position)
 		if err != nil || intent.Key(row) != w {
-			return err
+			return skipped, err
 		}
 
 		index := binary.BigEndian.Uint32(row[keySize:])
+
+		if traits.rows > 0 && !m.passesAll() {
+			if row, err = traits.row(int(index)); err != nil {
+				return skipped, err
+			}
+
+			if !m.passes(parseTraits(row)) {
+				skipped++
+				continue
+			}
+		}
+
 		if row, err = outcomes.row(int(index)); err != nil || !fn(index, intent.ID(row)) {
-			return err
+			return skipped, err
 		}
 	}
-	return nil
+	return skipped, nil
 }

@@ -5,10 +5,11 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A finder returns the highest number of a list that is at most last, or 0. Its callers ask in descending order.
-type finder func(last uint64) (uint64, error)
+type finder = func(last uint64) (uint64, error)
 
 // merged returns the finder of several lists together. It asks a list again only when its answer has been passed.
 func merged(lists []finder) finder {
@@ -35,7 +36,7 @@ func merged(lists []finder) finder {
 // eventFinder finds the indexed events that may add a row: the wallet's own, and those that settled its heights.
 func (h *history) eventFinder() finder {
 	lists := []finder{
-		h.settling(h.heightFinder()),
+		h.settling(h.beforeUntil(h.heightFinder())),
 		func(last uint64) (uint64, error) { return h.index.LastOfOwner(h.key, last) },
 	}
 
@@ -58,9 +59,12 @@ func (h *history) eventFinder() finder {
 // heightFinder finds the heights that may have intents of the wallet, or may have paid it for landing.
 func (h *history) heightFinder() finder {
 	records := h.rd.Records
-	lists := []finder{func(last uint64) (uint64, error) { return records.LastHeightOf(h.key, last) }}
+	lists := []finder{h.intentFinder()}
 
-	if h.rd.File.Params.SettlerBps == 0 {
+	f := h.filter
+	f.Mint, f.Since, f.Until = nil, 0, 0
+
+	if h.rd.File.Params.SettlerBps == 0 || !f.Matches(&wire.Happening{Event: "landing", Direction: wire.Inward}) {
 		return lists[0]
 	}
 
