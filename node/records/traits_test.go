@@ -1,0 +1,99 @@
+package records
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/storage"
+)
+
+// withTraits is asTables with traits. Wallet 0 receives the even leaves, whose memos name their heights and indexes.
+func (h *sample) withTraits(s *Store, batch *storage.Batch) error {
+	for index := range h.ids {
+		i := intent.Intent{Kind: intent.Pay, From: sampleWallet(1), Mint: new(sampleMint(0))}
+		i.Memo = fmt.Sprint(h.height, "-", index)
+		s.AddTraits(batch, h.height, &i, new(sampleWallet(uint32(index%2*2))))
+	}
+
+	return h.asTables(s, batch)
+}
+
+// sifted returns the heights that the lists of a sieve's one condition name, and the intents that pass in them.
+func (h *home) sifted(sieve Sieve, last uint64) (heights []uint64, passed int) {
+	lists := h.HeightsFor(sampleWallet(0), sieve)[0]
+
+	for ; last > 0; last-- {
+		isListed := func(list HeightList) bool {
+			height, err := list(last)
+			h.must(err)
+
+			return height == last
+		}
+		if !slices.ContainsFunc(lists, isListed) {
+			continue
+		}
+
+		_, err := h.SiftIntents(sampleWallet(0), sieve, last, math.MaxUint32, func(uint32, intent.ID) bool {
+			passed++
+			return true
+		})
+		h.must(err)
+
+		heights = append(heights, last)
+	}
+
+	return heights, passed
+}
+
+func TestASieveSkipsOnlyWhatHasTraits(t *testing.T) {
+	const threePages = 3000
+
+	h := openHome(t, t.TempDir())
+	h.index.traits.runRows = smallRuns
+	h.write((*sample).asKeys, newSample(1, 10))
+	h.write((*sample).withTraits, newSample(2, threePages), newSample(3, 10))
+	h.write((*sample).asTables, newSample(4, 10))
+	h.write((*sample).withTraits, newSample(5, 10))
+
+	want := func(heights ...uint64) {
+		t.Helper()
+
+		// One intent has the memo, and each height without traits has five of the wallet.
+		if got, passed := h.sifted(Sieve{Memo: "2-2998"}, 5); !slices.Equal(got, heights) || passed != 11 {
+			t.Errorf("got %d intents in the heights %v, want 11 in %v", passed, got, heights)
+		}
+	}
+
+	want(5, 4, 3, 2, 1)
+	h.wantIndexed()
+	want(4, 2, 1)
+	h.restart()
+	h.wantIndexed()
+	want(4, 2, 1)
+}
+
+// BenchmarkTraits measures what a node spends on the traits of one payment, apart from its disk.
+func BenchmarkTraits(b *testing.B) {
+	const payments = 5000
+
+	h := openHome(b, b.TempDir())
+	h.write((*sample).withTraits, newSample(1, payments))
+
+	i := intent.Intent{Kind: intent.Pay, Mint: new(sampleMint(0)), To: new(sampleWallet(0))}
+
+	for b.Loop() {
+		batch := h.store.Batch()
+		for range payments {
+			h.AddTraits(batch, 2, &i, i.To)
+		}
+
+		subjects, err := h.traitSubjects(1)
+		h.must(err)
+		h.index.traits.setRun(batch, []indexedHeight{{height: 1, subjects: subjects}})
+	}
+
+	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*payments), "ns/payment")
+}
