@@ -85,10 +85,18 @@ function readUnlessMissing(path: string): string | undefined {
   }
 }
 
+function removeUnlessMissing(path: string): void {
+  try {
+    unlinkSync(path); // `rmSync` would examine the file first.
+  } catch (error) {
+    unlessMissing(error as NodeJS.ErrnoException);
+  }
+}
+
 /** Deletes imported files and their index. The deletion is durable, so that no forgotten record comes back. */
 export async function deleteRecordFiles(directory: string, names: readonly string[]): Promise<void> {
   for (const name of names) {
-    rmSync(join(directory, name), { force: true });
+    removeUnlessMissing(join(directory, name));
   }
   rmSync(join(directory, 'index'), { recursive: true, force: true });
   await syncDirectory(directory);
