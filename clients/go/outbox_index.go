@@ -33,6 +33,9 @@ func newIndexes(dir string) indexes {
 	return indexes{open: indexOf(dir, withMark), settled: indexOf(filepath.Join(dir, settledDir), (*record).entry)}
 }
 
+// batch runs a task that changes many records, and stores each index once.
+func (x indexes) batch(task func()) { x.open.Batch(func() { x.settled.Batch(task) }) }
+
 // makeFolders creates the folders of an outbox ahead of their first files, since each new one outdates the index.
 func makeFolders(dir string) {
 	for _, folder := range []string{settledDir, marksDir, receiptsDir, holdsDir, keysDir} {

@@ -27,11 +27,13 @@ func (o *Outbox) Each(visit func(signed *intent.Signed, settled bool)) error {
 			if !kept {
 				continue
 			}
-			r, err := readRecord(dir, name, keptSuffix)
+
+			isSettled := dir != o.dir // Only the settled attempt moves there.
+			attempts, err := readAttempts(dir, name, keptSuffix, !isSettled)
 			first = cmp.Or(first, err)
 
-			for k := 0; r != nil && k < len(r.attempts); k++ {
-				visit(r.attempts[k], dir != o.dir)
+			for _, s := range attempts {
+				visit(s, isSettled)
 			}
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,6 +20,9 @@ const (
 	marksDir = "marks"
 	// wishNameLength keeps the names of a full list within the header that common proxies allow.
 	wishNameLength = 12
+	// markSize is the size to which spaces fill a mark, which is more than any has. So a mark overwrites the last one
+	// in one write, and without the truncation at which some file systems go to the disk.
+	markSize = 192
 )
 
 // A mark has the name, the stage and the end of a record with a reference. It is written apart from the record, so the
@@ -87,6 +91,11 @@ func (r *record) readMark(dir string) {
 	}
 }
 
+// isMarkedTaken reports whether the mark says that a node has taken the last attempt, and no more.
+func (r *record) isMarkedTaken() bool {
+	return r.mark.Stage == outboxstate.Taken && r.mark.End == "" && slices.Equal(r.mark.Sig, r.last().Sig[:])
+}
+
 // hasEnded reports whether a restart has nothing to do for a reference.
 func (r *record) hasEnded() bool { return r.note != "" || r.mark.hasEnded() }
 
@@ -111,9 +120,13 @@ func (o *Outbox) writeMark(r *record, stage outboxstate.Stage) error {
 		next.Stage = outboxstate.Uncertain
 	}
 
+	if next.Stage == outboxstate.Taken && next.End == "" && r.isMarkedTaken() {
+		return nil
+	}
+
 	// The tag comes first. A new mark does not break the index's seal, so after a kill nothing would add the tag.
 	if r.mark.hasEnded() && !next.hasEnded() {
-		_ = o.indexes.open.Change(func() error { return nil }, r.reopened()) // It returns only the task's error.
+		o.indexes.open.Tag(r.reopened())
 	}
 
 	return o.replaceMark(r, next)
@@ -121,6 +134,7 @@ func (o *Outbox) writeMark(r *record, stage outboxstate.Stage) error {
 
 // replaceMark waits for the disk only at a refusal: a restart sends what is uncertain, and a node has what is taken.
 func (o *Outbox) replaceMark(r *record, next mark) error {
+	hadMark := r.mark.Sig != nil
 	r.mark = next
 	r.mark.Sig = r.last().Sig[:]
 
@@ -130,11 +144,15 @@ func (o *Outbox) replaceMark(r *record, next mark) error {
 	}
 
 	path := filepath.Join(o.dir, markFile(r.name))
-	if !isRefusal(next.Stage) {
-		return writeUnflushed(path, text)
+	text = fmt.Appendf(nil, "%-*s", markSize, text)
+
+	switch {
+	case isRefusal(next.Stage):
+		_ = os.Mkdir(filepath.Dir(path), 0o700) // It usually exists.
+		return atomicfile.Write(path, text, 0o600)
+	case hadMark:
+		return overwrite(path, text, 0)
 	}
 
-	_ = os.Mkdir(filepath.Dir(path), 0o700) // It usually exists.
-
-	return atomicfile.Write(path, text, 0o600)
+	return writeUnflushed(path, text) // A damaged mark can have any size.
 }

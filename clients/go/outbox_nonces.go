@@ -176,7 +176,7 @@ func (o *Outbox) freeNonce(w *Nonce) (uint64, error) {
 		return 0, ErrNonceWindowFull
 	}
 
-	settled := readSettledHolds(o.dir, nonceKey{wallet: w.Wallet, signer: w.Signer})
+	settled := o.settledHoldsOf(nonceKey{wallet: w.Wallet, signer: w.Signer})
 
 	var weak uint64
 	for n := w.Next; n-w.Floor <= ledger.NonceWindow; n++ {

@@ -2,7 +2,6 @@ package client
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"iter"
 	"os"
@@ -58,23 +57,36 @@ func readSettledHolds(dir string, key nonceKey) settledHolds {
 	return holds
 }
 
-// holdSettled keeps the hold of a record that is about to leave for settledDir. It does not wait for the disk.
-func (o *Outbox) holdSettled(r *record) error {
-	key := keyOf(r)
-	if readSettledHolds(o.dir, key).has(key.nonce) {
-		return nil
+// settledHoldsOf is readSettledHolds for the outbox that has the lock. It keeps those of the last key, since the wishes
+// of a list share theirs. The caller holds o.mu.
+func (o *Outbox) settledHoldsOf(key nonceKey) settledHolds {
+	if key.nonce = 0; o.lastHolds == nil || o.lastHoldsKey != key {
+		o.lastHolds = make(settledHolds, ledger.NonceWindow*holdSize)
+		o.lastHoldsKey = key
+		copy(o.lastHolds, readSettledHolds(o.dir, key))
 	}
 
-	_ = os.Mkdir(filepath.Join(o.dir, holdsDir), 0o700) // It usually exists.
+	return o.lastHolds
+}
 
-	file, err := os.OpenFile(holdsPath(o.dir, key), os.O_CREATE|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
+// holdSettled keeps the hold of a record that is about to leave for settledDir. It does not wait for the disk.
+// The caller holds o.mu.
+func (o *Outbox) holdSettled(r *record) error {
+	key := keyOf(r)
+
+	holds := o.settledHoldsOf(key)
+	if holds.has(key.nonce) {
+		return nil
 	}
 
 	slot := binary.BigEndian.AppendUint64(nil, key.nonce)
 	slot = binary.BigEndian.AppendUint64(slot, uint64(r.heldUntil().Unix()))
-	_, err = file.WriteAt(slot, int64(slotOf(key.nonce)))
 
-	return errors.Join(err, file.Close())
+	if err := overwrite(holdsPath(o.dir, key), slot, slotOf(key.nonce)); err != nil {
+		return err
+	}
+
+	copy(holds[slotOf(key.nonce):], slot)
+
+	return nil
 }

@@ -134,12 +134,24 @@ func openLock(path string, like fs.FileInfo) (*os.File, error) {
 	return f, err
 }
 
-// writeSynced makes a new file. It never writes through a link that someone left in its place.
-func writeSynced(path string, data []byte, mode fs.FileMode, like fs.FileInfo) error {
+// createNew opens a new file. It never opens a link that someone left in its place.
+func createNew(path string, mode fs.FileMode) (*os.File, error) {
+	const flags = os.O_CREATE | os.O_EXCL | os.O_WRONLY
+
+	if f, err := os.OpenFile(path, flags, mode); err == nil {
+		return f, nil
+	}
+
 	if info, err := os.Lstat(path); err == nil && !info.IsDir() {
 		_ = os.Remove(path) // If it stays, the next step fails.
 	}
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, mode)
+
+	return os.OpenFile(path, flags, mode)
+}
+
+// writeSynced makes a new file.
+func writeSynced(path string, data []byte, mode fs.FileMode, like fs.FileInfo) error {
+	f, err := createNew(path, mode)
 	if err != nil {
 		return err
 	}

@@ -45,6 +45,10 @@ func (x *Index) readBucket(number int) bool {
 		return true
 	}
 
+	if x.writeLines(number) != nil {
+		return false
+	}
+
 	want := x.seal.Sums[number]
 	text, _ := os.ReadFile(x.path(strconv.Itoa(number))) // An empty bucket has no file.
 	text = text[:min(len(text), int(want.Length))]
@@ -64,7 +68,7 @@ func (x *Index) readBucket(number int) bool {
 }
 
 // appendLine gives a file a tag.
-func (x *Index) appendLine(tag, name string) error {
+func (x *Index) appendLine(tag, name string) {
 	number := bucketOf(tag)
 	if x.isInMemory && x.buckets[number] == nil {
 		x.buckets[number] = bucket{}
@@ -74,15 +78,23 @@ func (x *Index) appendLine(tag, name string) error {
 		b.add(tag, name)
 	}
 
-	if x.isInMemory {
+	if !x.isInMemory {
+		x.seal.unwritten[number] = append(x.seal.unwritten[number], tag+" "+name+"\n"...)
+	}
+}
+
+// writeLines appends a bucket's new lines to its file.
+func (x *Index) writeLines(number int) error {
+	lines := x.seal.unwritten[number]
+	if len(lines) == 0 {
 		return nil
 	}
 
-	line := []byte(tag + " " + name + "\n")
 	old := x.seal.Sums[number]
-	x.seal.Sums[number] = old.with(line)
+	x.seal.Sums[number] = old.with(lines)
+	x.seal.unwritten[number] = nil
 
-	return writeAt(x.path(strconv.Itoa(number)), line, int64(old.Length))
+	return writeAt(x.path(strconv.Itoa(number)), lines, int64(old.Length))
 }
 
 // writeBuckets replaces the files of all buckets.
@@ -103,6 +115,7 @@ func (x *Index) writeBucket(number int) error {
 	}
 
 	x.seal.Sums[number] = sum{}.with(text)
+	x.seal.unwritten[number] = nil
 	path := x.path(strconv.Itoa(number))
 	_ = os.Remove(path) // It may not exist, and no sum covers what stays.
 

@@ -53,6 +53,8 @@ type Index struct {
 	isInMemory bool
 	// changes is the number of running changes, during which the directory does not have the seal's times.
 	changes int
+	// batches is the number of running calls of [Index.Batch].
+	batches int
 }
 
 // New returns the index of a directory. It reads nothing yet.
@@ -104,14 +106,59 @@ func (x *Index) Change(task func() error, added []Entry, removed ...string) erro
 		x.forget(removed)
 	}
 
-	isWasteful := x.seal.Removed > minWaste+x.seal.Added/2
-	if x.add(added) != nil || isWasteful { // Even a task that has failed may have written.
+	x.add(added) // Even a task that has failed may have written.
+
+	if isWasteful := x.seal.Removed > minWaste+x.seal.Added/2; isWasteful {
 		x.seal = nil
-	} else if x.changes == 0 && !x.isInMemory && x.reseal() != nil {
-		x.seal = nil
+	} else if x.batches == 0 {
+		x.store()
 	}
 
 	return err
+}
+
+// Batch runs a task that makes many calls of [Index.Change], and stores the index once for all of them. Until then, the
+// changed directory breaks the seal.
+func (x *Index) Batch(task func()) {
+	x.mu.Lock()
+	x.batches++
+	x.mu.Unlock()
+
+	defer func() {
+		x.mu.Lock()
+		defer x.mu.Unlock()
+
+		x.batches--
+		x.store()
+	}()
+
+	task()
+}
+
+// Tag gives files further tags without a change of the directory. Like [Index.Change], it needs the lock of the
+// writers. Once it has returned, no valid seal lacks those tags.
+func (x *Index) Tag(entries []Entry) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+
+	if x.check(); x.seal == nil {
+		return
+	}
+
+	x.add(entries)
+
+	if x.changes > 0 && !x.isInMemory {
+		_, _ = writeStamp(x.dir) // It breaks the seal. A directory that takes no stamp has none.
+	}
+
+	x.store()
+}
+
+// store writes what is only in memory, unless a running change will do that.
+func (x *Index) store() {
+	if x.seal != nil && x.seal.isAhead && x.changes == 0 && !x.isInMemory && x.reseal() != nil {
+		x.seal = nil
+	}
 }
 
 // Untag takes the tag [Open] from some files. Like [Index.Change], it needs the lock of the writers.
@@ -135,7 +182,7 @@ func (x *Index) Untag(names map[string]bool) {
 
 // check notices the changes of other programs.
 func (x *Index) check() {
-	if x.seal != nil && (x.changes > 0 || x.isInMemory) {
+	if x.seal != nil && (x.changes > 0 || x.seal.isAhead || x.isInMemory) {
 		return
 	}
 
@@ -156,20 +203,20 @@ func (x *Index) forget(names []string) {
 	}
 }
 
-func (x *Index) add(entries []Entry) error {
+func (x *Index) add(entries []Entry) {
+	x.seal.isAhead = true
+
 	for _, e := range entries {
 		x.seal.Added++
 
 		for _, tag := range e.Tags {
 			if tag == Active {
 				x.seal.active[e.Name] = true
-			} else if err := x.appendLine(tag, e.Name); err != nil {
-				return err
+			} else {
+				x.appendLine(tag, e.Name)
 			}
 		}
 	}
-
-	return nil
 }
 
 // build reads all files. It stamps the directory first, so that a change during the listing breaks the new seal.

@@ -2,6 +2,7 @@ package dirindex
 
 import (
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -100,6 +101,52 @@ func TestAFileLeavesTheOpenOnes(t *testing.T) {
 	if f.reads != 0 {
 		t.Errorf("got %d files read, want 0", f.reads)
 	}
+}
+
+func TestABatchIsSealedOnceAndHidesNothingMeanwhile(t *testing.T) {
+	for name, change := range map[string]func(*folder, *Index){
+		"a new file": func(f *folder, x *Index) { f.add(x, "b", "red") },
+		"a new tag":  func(f *folder, x *Index) { f.retag(x, "b", "red") },
+		"a new tag during a change": func(f *folder, x *Index) {
+			f.must(x.Change(func() error {
+				f.retag(x, "b", "red")
+				f.wantFound(f.open(), "red", "a", "b")
+
+				return nil
+			}, nil))
+		},
+	} {
+		for _, isKilled := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", killed ", isKilled), func(t *testing.T) {
+				f := newFolder(t)
+				f.must(f.write("a", "red"), f.write("b", "blue"))
+				f.wantFound(f.open(), "red", "a")
+
+				x := f.open()
+				x.Batch(func() {
+					if change(f, x); isKilled {
+						f.wantFound(f.open(), "red", "a", "b")
+					}
+
+					f.wantFound(x, "red", "a", "b")
+				})
+
+				f.reads = 0
+				f.wantFound(f.open(), "red", "a", "b")
+
+				if f.reads != 0 && !isKilled && !strings.Contains(name, "during") {
+					t.Errorf("got %d files read, want 0", f.reads)
+				}
+			})
+		}
+	}
+}
+
+// retag changes a file in place, which leaves the directory as it is.
+func (f *folder) retag(x *Index, name, tag string) {
+	f.Helper()
+	x.Tag([]Entry{{Name: name, Tags: []string{tag}}})
+	f.must(os.WriteFile(filepath.Join(f.dir, name), []byte(tag), 0o600))
 }
 
 // The lives have no pauses, so most writes fall into the tick of the seal before them.

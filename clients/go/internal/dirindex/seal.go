@@ -35,6 +35,10 @@ type seal struct {
 	Added, Removed uint64
 
 	active map[string]bool
+	// isAhead reports whether the index has taken in changes since it was stored.
+	isAhead bool
+	// unwritten has the lines of each bucket that neither its file nor Sums has yet.
+	unwritten [bucketCount][]byte
 }
 
 // A storedSeal is a seal as its file has it: one line with a checksum and this JSON.
@@ -93,12 +97,19 @@ func (x *Index) firstStamp() (stamp, error) {
 
 // reseal seals the index after changes that it has taken in.
 func (x *Index) reseal() error {
+	for number := range bucketCount {
+		if err := x.writeLines(number); err != nil {
+			return err
+		}
+	}
+
 	written, err := writeStamp(x.dir)
 	if err != nil {
 		return err
 	}
 
 	x.seal.Stamp = written
+	x.seal.isAhead = false
 
 	return x.writeSeal()
 }
