@@ -16,6 +16,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -232,24 +233,80 @@ func (n *payingNetwork) wantPaidOnce(debtors []company, debts []clearing.Debt) {
 }
 
 // The network's max_age is an hour, so this runs a payout that believes in three seconds.
-func (n *payingNetwork) testRenewal(t *testing.T) {
-	debtor, creditor := n.company("waits"), payeeOf("waits")
-	n.fund("renewal", map[intent.Key]uint64{debtor.address: 1, creditor: 1})
+// shortLivedPayout returns the payout of one row that waits for funds, and whose payments expire after three seconds.
+func (n *payingNetwork) shortLivedPayout(t *testing.T, key solana.PrivateKey, row string) *payout.Payout {
+	t.Helper()
+
 	net := n.file.Intents()
 	net.MaxAge.Default = 3
 
 	pool, err := chainrpc.New(t.Context(), chainrpc.Config{Endpoints: n.file.RPC, Genesis: solana.Hash(n.file.Cluster)})
 	n.good(err)
-	defer pool.Close()
+	t.Cleanup(func() { _ = pool.Close() })
+
 	box, err := n.node.OpenOutboxWith(t.TempDir(), client.OutboxOptions{Exempt: true})
 	n.good(err)
-	defer box.Close()
-	sheet, err := payout.Read(strings.NewReader(creditor.String()+",2,renewed"), net, "TUSD")
+	t.Cleanup(func() { _ = box.Close() })
+
+	sheet, err := payout.Read(strings.NewReader(row), net, "TUSD")
 	n.good(err)
 
+	return &payout.Payout{
+		Sheet: sheet, Network: net, Node: n.node, Outbox: box, Key: key, RentPayer: key, Timeout: patience, Now: time.Now,
+		Chain:    wallet.New(wallet.Config{RPC: pool, Addresses: chain.Addresses(n.file)}),
+		Wait:     &payout.Wait{Deadline: time.Now().Add(patience), Grace: time.Minute},
+		Progress: func(string, int, int) {}, Save: func() error { return nil }, Dir: t.TempDir(),
+		Rounds: paymenthistory.NewRounds(t.TempDir(), net),
+	}
+}
+
+func TestAWaitingRowIsNotSignedAnewFromAReceiveOnlyEntry(t *testing.T) {
+	t.Parallel()
+
+	n := newPayingNetwork(t)
+	w := newHintedWallet(t, n)
+	w.deposit("1")
+
+	key, err := solana.PrivateKeyFromSolanaKeygenFile(w.key)
+	n.good(err)
+
+	p := n.shortLivedPayout(t, key, n.treasury.String()+",2,uncovered")
+	row := p.Sheet.Rows[0]
+
+	var signed intent.ID
+
+	p.Wait.Reason = func(error) {
+		if signed == (intent.ID{}) {
+			signed = *row.ID
+
+			w.does(exitOK, "", "wallet", "receive-only", "TUSD")
+			w.awaitRequest(vault.ReceiveOnly)
+		} else if *row.ID != signed {
+			t.Fatalf("got the new payment %s, want none after %s", row.ID, signed)
+		}
+	}
+
+	for range 2 { // The second run finds the expired row in the outbox.
+		plan, err := p.Plan(t.Context())
+		n.good(err)
+		n.good(p.Run(t.Context(), plan))
+
+		if row.State != payout.Pending || *row.ID != signed || !strings.Contains(row.Detail, "is receive-only") {
+			t.Errorf("got %s as %s, %q, want %s pending, and the cause", row.ID, row.State, row.Detail, signed)
+		}
+	}
+}
+
+func (n *payingNetwork) testRenewal(t *testing.T) {
+	debtor, creditor := n.company("waits"), payeeOf("waits")
+	n.fund("renewal", map[intent.Key]uint64{debtor.address: 1, creditor: 1})
+
+	p := n.shortLivedPayout(t, solana.PrivateKey(keyOfName("company waits")), creditor.String()+",2,renewed")
+	sheet := p.Sheet
+
 	// The funds arrive once the row has been signed a second time.
-	ids, key := map[intent.ID]bool{}, solana.PrivateKey(keyOfName("company waits"))
-	seen := func(error) {
+	ids := map[intent.ID]bool{}
+	p.Wait.Reason = func(error) {
 		if id := *sheet.Rows[0].ID; !ids[id] {
 			if ids[id] = true; len(ids) == 2 {
 				n.fund("late", map[intent.Key]uint64{debtor.address: 10e6})
@@ -257,13 +314,6 @@ func (n *payingNetwork) testRenewal(t *testing.T) {
 		}
 	}
 
-	p := &payout.Payout{
-		Sheet: sheet, Network: net, Node: n.node, Outbox: box, Key: key, RentPayer: key, Timeout: patience, Now: time.Now,
-		Chain:    wallet.New(wallet.Config{RPC: pool, Addresses: chain.Addresses(n.file)}),
-		Wait:     &payout.Wait{Deadline: time.Now().Add(patience), Grace: time.Minute, Reason: seen},
-		Progress: func(string, int, int) {}, Save: func() error { return nil }, Dir: t.TempDir(),
-		Rounds: paymenthistory.NewRounds(t.TempDir(), net),
-	}
 	plan, err := p.Plan(t.Context())
 	n.good(err)
 	n.good(p.Run(t.Context(), plan))

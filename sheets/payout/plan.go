@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -77,6 +78,10 @@ type Payout struct {
 	Save func() error
 
 	past *paymenthistory.Facts // past is set by Plan.
+
+	// wallet is the address of Key, once derived is done.
+	wallet  intent.Key
+	derived sync.Once
 }
 
 // Allow has the doubts that the user has ruled out.
@@ -130,7 +135,11 @@ type Total struct {
 }
 
 // Wallet returns the address of the wallet that pays.
-func (p *Payout) Wallet() intent.Key { return intent.Key(p.Key.PublicKey()) }
+func (p *Payout) Wallet() intent.Key {
+	p.derived.Do(func() { p.wallet = intent.Key(p.Key.PublicKey()) }) // That costs as much as a signature.
+
+	return p.wallet
+}
 
 // OnlyMint returns the symbol of the one mint in which the wallet has an entry, or else "".
 func (p *Payout) OnlyMint(ctx context.Context) (string, error) {
@@ -273,18 +282,16 @@ func (p *Payout) planMint(ctx context.Context, plan *Plan, m intent.Mint, rows [
 	}
 
 	t := &Total{Mint: m, missing: missing}
-	isReceiveOnly := false
 
 	for _, e := range funds.Entries {
 		if e.Mint == m.Mint {
 			t.Spendable = e.Spendable
 			t.requested = min(e.Requested, e.Balance)
-			isReceiveOnly = e.Requested == vault.ReceiveOnly
 		}
 	}
 	for _, r := range slices.DeleteFunc(rows, func(r *Row) bool { return r.State == Invalid }) {
 		plan.Due = append(plan.Due, r)
-		t.isBarred = t.isBarred || (isReceiveOnly && r.State != Pending)
+		t.isBarred = t.isBarred || (isReceiveOnly(funds, m.Mint) && r.State != Pending)
 		t.Rows, t.Amount, t.Fees = t.Rows+1, t.Amount+r.Amount, t.Fees+r.fee(p.Network)
 		if t.Amount > math.MaxInt64 {
 			return usererr.Input.Errorf("the amounts up to line %d are more %s than a wallet can hold", r.Line, m.Symbol)
@@ -295,6 +302,17 @@ func (p *Payout) planMint(ctx context.Context, plan *Plan, m intent.Mint, rows [
 	plan.Totals, plan.Entries = append(plan.Totals, t), plan.Entries+len(missing)
 	plan.Rent, plan.TransactionFees = plan.Rent+rent, plan.TransactionFees+fees
 	return err
+}
+
+// isReceiveOnly reports whether a wallet's entry of a mint forbids every debit.
+func isReceiveOnly(w *client.Wallet, mint intent.Key) bool {
+	return slices.ContainsFunc(w.Entries, func(e client.Account) bool {
+		return e.Mint == mint && e.Requested == vault.ReceiveOnly
+	})
+}
+
+func receiveOnlyError(m intent.Mint) error {
+	return usererr.Remedy(errors.New(advice.ReceiveOnly(m.Symbol)), "pay from another wallet")
 }
 
 // checkPayees returns the payees that need an entry, and marks the unsigned rows that cannot be paid.
@@ -393,7 +411,7 @@ func (plan *Plan) Shortfall() error {
 	for _, t := range plan.Totals {
 		switch {
 		case t.isBarred:
-			errs = append(errs, usererr.Remedy(errors.New(advice.ReceiveOnly(t.Mint.Symbol)), "pay from another wallet"))
+			errs = append(errs, receiveOnlyError(t.Mint))
 		case t.Amount+t.Fees > t.Spendable && !plan.waits:
 			errs = append(errs, t.shortfall())
 		}

@@ -251,6 +251,7 @@ func (r *run) catchUp(ctx context.Context) error {
 // signature. A run elsewhere has then been seen, competes for the same nonces, or is reported by the node.
 func (r *run) submit(ctx context.Context, rows []*Row) error {
 	catchUp := sync.OnceValue(func() error { return r.catchUp(ctx) })
+	funds := sync.OnceValues(func() (*client.Wallet, error) { return r.Node.Wallet(ctx, r.Wallet()) })
 
 	from, wishes := r.Wallet(), make([]client.Wish, len(rows))
 	for k, row := range rows {
@@ -260,6 +261,10 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 			Contested: true, WarnOfRival: true, JudgedRival: r.warnings[row],
 			Draft: func(nonce uint64) (*intent.Intent, error) { return r.draft(row, nonce) },
 			Sign: func(i *intent.Intent) (*intent.Signed, error) {
+				if err := checkPays(funds, row.Mint); err != nil {
+					return nil, err
+				}
+
 				if err := catchUp(); err != nil {
 					return nil, err
 				}
@@ -288,6 +293,21 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 	}
 
 	return r.checkRivals(ctx)
+}
+
+// checkPays returns an error if the wallet's entry is receive-only. The plan lets pending rows pass, since they may
+// only need following, but a run can come to sign them anew.
+func checkPays(funds func() (*client.Wallet, error), m intent.Mint) error {
+	w, err := funds()
+	if err != nil {
+		return err
+	}
+
+	if isReceiveOnly(w, m.Mint) {
+		return receiveOnlyError(m)
+	}
+
+	return nil
 }
 
 // checkRivals ends the run if a rivalled row has been paid from elsewhere since the plan. Otherwise the rival
