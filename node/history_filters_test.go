@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"reflect"
 	"slices"
@@ -52,17 +53,21 @@ func (d *drawnHistory) compareFilters() {
 	d.finish()
 	defer d.open()
 
-	n := d.run(withoutThinner)
-	d.awaitIndexed(d.vault.Cut().Number)
+	n := d.run(func(n *Node) { n.life.tasks = []func(context.Context) error{n.engine.Run} })
+	indexed := d.backendUpTo(n, d.vault.Cut().Number)
 
 	for _, w := range d.people {
-		whole := d.entriesOf(n.backend, w.Public, wire.HistoryFilter{})
+		whole := d.entriesOf(indexed, w.Public, wire.HistoryFilter{})
 
 		for _, x := range whole {
 			f := d.filterLike(&x)
-			want := slices.DeleteFunc(slices.Clone(whole), func(x wire.Happening) bool { return !f.Matches(&x) })
 
-			got := d.entriesOf(n.backend, w.Public, f)
+			// The time of an event whose height the node lacks is a guess, for which a search does not go on.
+			isGuessed := func(x wire.Happening) bool { return f.Since != 0 && x.Event != "" && x.Height == 0 }
+			isLeftOut := func(x wire.Happening) bool { return isGuessed(x) || !f.Matches(&x) }
+			want := slices.DeleteFunc(slices.Clone(whole), isLeftOut)
+
+			got := slices.DeleteFunc(d.entriesOf(indexed, w.Public, f), isGuessed)
 			if !slices.EqualFunc(got, want, func(a, b wire.Happening) bool { return reflect.DeepEqual(a, b) }) {
 				d.t.Fatalf("%+v:\ngot  %+v\nwant %+v", f, got, want)
 			}

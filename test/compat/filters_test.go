@@ -61,9 +61,9 @@ func TestUpgradeAndTheWayBackKeepFiltersRight(t *testing.T) {
 	var memos []string
 
 	for turn, tr := range []tree{release, current, release, current} {
-		sheet := "address,amount,reference\n"
+		sheet := "address,amount,reference,memo\n"
 		for row := range 100 { // The tables of so many rows have pages.
-			sheet += fmt.Sprintf("%s,0.0%d%02d,row-%[2]d-%[3]d\n", payee, turn+1, row)
+			sheet += fmt.Sprintf("%s,0.01%d%02d,row-%[2]d-%[3]d,row-%[2]d-%[3]d\n", payee, turn, row)
 		}
 
 		memos = append(memos, fmt.Sprintf("row-%d-7", turn), fmt.Sprint("back-", turn))
