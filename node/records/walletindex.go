@@ -75,8 +75,8 @@ func (x *index) stopAtHole(stored []run) (st indexState, _ error) {
 	return st, nil
 }
 
-// IndexWallets adds the heights that the indexes of wallets and of traits lack. It calls progress with a watermark after
-// each step. Reads go on meanwhile, and a crash or the end of ctx loses at most the work for one run.
+// IndexWallets adds the heights that the indexes of wallets and of traits lack. It calls progress with a watermark
+// after each step. Reads go on meanwhile, and a crash or the end of ctx loses at most the work for one run.
 func (s *Store) IndexWallets(ctx context.Context, progress func(height uint64)) error {
 	for ctx.Err() == nil {
 		height, err := s.index.wallets.extend()
