@@ -78,7 +78,7 @@ func (d *drawnHistory) compareFilters() {
 func (d *drawnHistory) filterLike(x *wire.Happening) (f wire.HistoryFilter) {
 	parts := []func(){
 		func() { f.Direction = x.Direction },
-		func() { f.Kind = cmp.Or(x.Event, string(x.Kind)) },
+		func() { f.Kind = cmp.Or(x.Event, x.Kind) },
 		func() { f.Mint = x.Mint },
 		func() { f.With = x.Counterparty },
 		func() { f.Memo = x.Memo },

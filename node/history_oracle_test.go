@@ -217,7 +217,7 @@ func (d *drawnHistory) rows(b *backend.Backend, wallet intent.Key, f wire.Histor
 		d.must(err)
 
 		for _, x := range page.History {
-			d.kinds[string(x.Kind)+x.Event] = true
+			d.kinds[x.Kind+x.Event] = true
 		}
 
 		text, err := json.Marshal(page)

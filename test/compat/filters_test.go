@@ -97,8 +97,8 @@ func (p *process) checkFilters(t *testing.T, address string, memos ...string) {
 
 	for k, x := range whole {
 		filters := []wire.HistoryFilter{
-			{Direction: x.Direction}, {Kind: cmp.Or(x.Event, string(x.Kind))}, {Mint: x.Mint}, {With: x.Counterparty},
-			{Direction: x.Direction, Kind: string(x.Kind), With: x.Counterparty},
+			{Direction: x.Direction}, {Kind: cmp.Or(x.Event, x.Kind)}, {Mint: x.Mint}, {With: x.Counterparty},
+			{Direction: x.Direction, Kind: x.Kind, With: x.Counterparty},
 		}
 		if k%16 == 0 || slices.Contains(memos, x.Memo) {
 			filters = append(filters, wire.HistoryFilter{Memo: x.Memo}, wire.HistoryFilter{Kind: "pay", Until: x.Time},

@@ -28,7 +28,7 @@ func sieveOf(f wire.HistoryFilter) records.Sieve {
 }
 
 // mayGo reports whether an entry of an intent can have a direction, for the wallet that signed it or that it names.
-func mayGo(direction wire.Direction, kind intent.Kind, isSigner bool) bool {
+func mayGo(direction string, kind intent.Kind, isSigner bool) bool {
 	switch {
 	case kind == intent.Buy: // Fungible goods go against their money.
 		return direction != wire.Neither
