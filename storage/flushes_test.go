@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dgraph-io/badger/v4/table"
+	"github.com/dgraph-io/badger/v4/y"
 
 	"github.com/phantom-paradox/paradox/internal/needs"
 )
@@ -110,6 +111,10 @@ func TestAFailedFlushOfALogStopsTheStore(t *testing.T) {
 	}{
 		{format: valuesNotFlushed, cause: syscall.EIO, want: ErrFailed},
 		{format: writeFailed, cause: fmt.Errorf("writeRequests: %w", syscall.EIO), want: ErrFailed},
+		{format: writeFailed, cause: y.Wrap(syscall.ENOSPC, "writeRequests"), want: ErrFailed},
+		{format: writeFailed, cause: y.Wrapf(syscall.EDQUOT, "Unable to sync value log: %q", "1"), want: ErrFailed},
+		{format: writeFailed, cause: y.Wrap(errors.New("No room for write"), "writeRequests"), want: nil},
+		{format: writeFailed, cause: y.Wrap(y.Wrap(syscall.EMFILE, "cannot create new mem table"), "writeRequests")},
 		{format: writeFailed, cause: syscall.EMFILE, want: nil},
 	} {
 		s := open(t, t.TempDir())
