@@ -116,6 +116,28 @@ func TestARestartSendsAnEndedReferenceWhoseRepeatWasUncertain(t *testing.T) {
 	}
 }
 
+func TestAReceiptFromBeforeARepeatEndsNoReference(t *testing.T) {
+	for _, isAnswerLost := range []bool{false, true} {
+		p := newPayer(t)
+		sent := p.pay("rent")
+		p.set(sent.Signed, Settled)
+		p.box.node.AwaitProven(t.Context(), p.file, *sent.ID, Settled, nil)
+
+		// The height is undone, and the repeat comes a minute after the receipt.
+		os.Chtimes(filepath.Join(p.dir, markFile(nameOf("rent"))), time.Time{}, p.now.Add(-2*time.Minute))
+		os.Chtimes(p.box.receiptPath(nameOf("rent")), time.Time{}, p.now.Add(-time.Minute))
+		clear(p.states)
+		clear(p.nonces)
+
+		p.lose = isAnswerLost
+		p.pay("rent")
+
+		if got, _ := p.resumeAndCount(); len(got) != 1 || got[0].State != Pending {
+			t.Errorf("answer lost %t: got %+v, want it pending", isAnswerLost, got)
+		}
+	}
+}
+
 func TestAFalseReceiptEndsNoReference(t *testing.T) {
 	p := newPayer(t)
 	sent := p.pay("rent")

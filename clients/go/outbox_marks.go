@@ -96,6 +96,10 @@ func (r *record) isMarkedTaken() bool {
 	return r.mark.Stage == outboxstate.Taken && r.mark.End == "" && slices.Equal(r.mark.Sig, r.last().Sig[:])
 }
 
+// hasCurrentMark reports whether a call can leave a mark that says taken as it is. The mark's time dates the last call,
+// so it must not stay behind a receipt, which a restart would then trust.
+func (o *Outbox) hasCurrentMark(r *record) bool { return r.isMarkedTaken() && !o.hasNewReceipt(r) }
+
 // hasEnded reports whether a restart has nothing to do for a reference.
 func (r *record) hasEnded() bool { return r.note != "" || r.mark.hasEnded() }
 
@@ -120,7 +124,7 @@ func (o *Outbox) writeMark(r *record, stage outboxstate.Stage) error {
 		next.Stage = outboxstate.Uncertain
 	}
 
-	if next.Stage == outboxstate.Taken && next.End == "" && r.isMarkedTaken() {
+	if next.Stage == outboxstate.Taken && next.End == "" && o.hasCurrentMark(r) {
 		return nil
 	}
 
