@@ -147,8 +147,9 @@ func (x *Index) Tag(entries []Entry) {
 
 	x.add(entries)
 
-	if x.changes > 0 && !x.isInMemory {
-		_, _ = writeStamp(x.dir) // It breaks the seal. A directory that takes no stamp has none.
+	// The old seal must break even if the new one comes later, or cannot be written.
+	if !x.isInMemory {
+		_, _ = writeStamp(x.dir) // A directory that takes no stamp has no seal.
 	}
 
 	x.store()

@@ -142,6 +142,18 @@ func TestABatchIsSealedOnceAndHidesNothingMeanwhile(t *testing.T) {
 	}
 }
 
+func TestATagThatCannotBeStoredBreaksTheSeal(t *testing.T) {
+	f := newFolder(t)
+	f.must(f.write("a", "blue"))
+
+	x := f.open()
+	f.wantFound(x, Open)
+	f.must(os.Mkdir(x.path(fmt.Sprint(openBucket)), 0o700)) // It stands for a full disk.
+	f.retag(x, "a", Open)
+
+	f.wantFound(f.open(), Open, "a")
+}
+
 // retag changes a file in place, which leaves the directory as it is.
 func (f *folder) retag(x *Index, name, tag string) {
 	f.Helper()
