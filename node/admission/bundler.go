@@ -29,8 +29,9 @@ const (
 	// maxPauses and maxGrowth bound how long a bundle grows, since its intents can miss a height meanwhile.
 	maxPauses = 8
 	maxGrowth = time.Second
-	// grownIntents is the length from which a bundle's own cost no longer matters.
-	grownIntents = intent.MaxListLen / 2
+	// grownIntents is the length from which a bundle's own cost no longer matters. It leaves room for what one
+	// more pause brings, which would otherwise make a short bundle of its own.
+	grownIntents = intent.MaxListLen * 3 / 4
 	// regossipAfter is the age at which a pending intent is bundled and gossiped again. It is longer than the two minutes for
 	// which gossip drops identical messages.
 	regossipAfter = 130 * time.Second

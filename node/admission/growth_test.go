@@ -112,7 +112,7 @@ func TestBundlesGrowUnderABacklog(t *testing.T) {
 	}{
 		"for eight pauses":       {4, stream(192, 1), []sent{{0, 3}, {384, 96}, {768, 96}}},
 		"while intents arrive":   {4, stream(13, 1), []sent{{0, 3}, {96, 13}}},
-		"until half full":        {4, stream(48, 6), []sent{{0, 3}, {96, 144}, {192, 144}}},
+		"until nearly full":      {4, stream(72, 6), []sent{{0, 3}, {144, 216}, {288, 216}}},
 		"not after a long list":  {4, stream(1, 250), []sent{{0, 3}, {48, 250}}},
 		"for a second at most":   {40, []arrival{{0, 3}, {1, 3}, {500, 3}, {950, 3}}, []sent{{0, 3}, {960, 9}}},
 		"not after a long pause": {64, []arrival{{0, 3}, {1, 3}}, []sent{{0, 3}, {768, 3}}},
