@@ -148,8 +148,10 @@ func (b *Bundler) bundle(ctx context.Context, entries []mempool.Entry) {
 func (b *Bundler) pack(ctx context.Context, entries []mempool.Entry) {
 	list := make([]*intent.Signed, len(entries))
 	ids := make([]intent.ID, len(entries))
+	contents := make([]ledger.BundleIntent, len(entries))
 	for i, e := range entries {
 		list[i], ids[i] = e.Signed, e.ID
+		contents[i].ID, contents[i].Signed, contents[i].Size = e.ID, e.Signed, e.Size
 	}
 	data := intent.EncodeList(list)
 	cid, kept, err := b.Pins.Pin(ctx, data, func(cid ledger.CID) error {
@@ -162,6 +164,8 @@ func (b *Bundler) pack(ctx context.Context, entries []mempool.Entry) {
 	if !kept {
 		return
 	}
+
+	b.Pool.KeepContents(cid, contents)
 
 	if slices.ContainsFunc(entries, func(e mempool.Entry) bool { return len(e.Bundles) == 0 }) {
 		b.Made.Notify()
