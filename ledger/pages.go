@@ -86,6 +86,8 @@ type pageBudget struct {
 	checker *checker
 	touched map[pageRef]bool
 	left    int
+
+	isUnlimited bool
 }
 
 // newPageBudget returns the budget of an empty selection. It is unlimited if the limit on changes is the tighter one,
@@ -93,14 +95,19 @@ type pageBudget struct {
 func (s *selector) newPageBudget() *pageBudget {
 	b := &pageBudget{checker: s.checker, touched: map[pageRef]bool{}, left: s.o.footprintLimit()}
 	if s.params.MaxDeltas <= b.left {
-		b.left = math.MaxInt
+		b.left, b.isUnlimited = math.MaxInt, true
 	}
 
 	return b
 }
 
 // newPages returns the pages of some accounts that neither the selection nor a union under it has, each once.
+// An unlimited budget counts none.
 func (b *pageBudget) newPages(accounts []int32) (pages []pageRef) {
+	if b.isUnlimited {
+		return nil
+	}
+
 	for _, account := range accounts {
 		page := b.checker.pageOf(account)
 		if !b.touched[page] && !b.checker.o.under.footprint.pages[page] && !slices.Contains(pages, page) {
