@@ -106,3 +106,19 @@ func TestABodyWithoutOneOfItsPartsCountsAsAbsent(t *testing.T) {
 		h.wantRound(r)
 	}
 }
+
+func TestTheTimeOfADecisionNeedsNoBody(t *testing.T) {
+	h := openHome(t, t.TempDir())
+	r := newSample(1, 40).round(false)
+	r.Decided = 1234
+	digest := sha256.Sum256(r.Certificate.Body)
+
+	check(t, h.PutRound(1, r))
+	check(t, h.bucket.Delete(append(heightKey(roundBodyPrefix, 1), digest[:]...), storage.Buffered))
+
+	for height, want := range map[uint64]int64{1: 1234, 2: 0} {
+		if got, err := h.DecidedAt(height); got != want || err != nil {
+			t.Errorf("height %d: got %d, %v, want %d", height, got, err, want)
+		}
+	}
+}

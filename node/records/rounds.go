@@ -87,6 +87,25 @@ func (s *Store) readRound(height uint64) (*Round, error) {
 // Settlement returns the settlement of a decided height without reading its body. It returns nil if there is none, or
 // if it cannot be read.
 func (s *Store) Settlement(height uint64) (*Settlement, error) {
+	r, err := s.roundWithoutBody(height)
+	if r == nil {
+		return nil, err
+	}
+	return &r.Settlement, nil
+}
+
+// DecidedAt returns when a height was decided, in unix milliseconds, without reading its body. It returns 0 if the
+// height is not decided, or if it cannot be read.
+func (s *Store) DecidedAt(height uint64) (int64, error) {
+	r, err := s.roundWithoutBody(height)
+	if r == nil {
+		return 0, err
+	}
+	return r.Decided, nil
+}
+
+// roundWithoutBody returns the small part of a round, or nil.
+func (s *Store) roundWithoutBody(height uint64) (*storedRound, error) {
 	var r storedRound
 	ok, err := s.get(heightKey(roundPrefix, height), &r)
 	if err != nil && !isDamage(err) {
@@ -95,7 +114,7 @@ func (s *Store) Settlement(height uint64) (*Settlement, error) {
 	if !ok {
 		return nil, nil
 	}
-	return &r.Settlement, nil
+	return &r, nil
 }
 
 // PutRound stores a decided round durably.

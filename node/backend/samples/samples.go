@@ -117,11 +117,11 @@ func (in *Config) waiting() float64 {
 	if !s.Provisional {
 		return 0
 	}
-	r, err := in.Records.Round(s.RoundHeight)
-	if err != nil || r == nil {
+	decided, err := in.Records.DecidedAt(s.RoundHeight)
+	if err != nil || decided == 0 {
 		return 0
 	}
-	return max(0, in.Clock().Sub(time.UnixMilli(r.Decided)).Seconds())
+	return max(0, in.Clock().Sub(time.UnixMilli(decided)).Seconds())
 }
 
 // samples are metrics that may be missing, or have labels.
