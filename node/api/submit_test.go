@@ -10,8 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/danielgtaylor/huma/v2"
-
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -306,7 +304,7 @@ func BenchmarkAnswer(b *testing.B) {
 	results := &wire.Results{Results: slices.Repeat([]wire.Result{{ID: &intent.ID{1}, State: wire.Pending}},
 		intent.MaxListLen)}
 	for b.Loop() {
-		if err := huma.DefaultJSONFormat.Marshal(io.Discard, results); err != nil {
+		if err := jsonFormat().Marshal(io.Discard, results); err != nil {
 			b.Fatal(err)
 		}
 	}
