@@ -29,8 +29,9 @@ const (
 	// maxPauses and maxGrowth bound how long a bundle grows, since its intents can miss a height meanwhile.
 	maxPauses = 8
 	maxGrowth = time.Second
-	// grownIntents is the length from which a bundle's own cost no longer matters.
-	grownIntents = intent.MaxListLen / 2
+	// grownIntents is the length from which a bundle's own cost no longer matters. It leaves room for what one
+	// more pause brings, which would otherwise make a short bundle of its own.
+	grownIntents = intent.MaxListLen * 3 / 4
 	// regossipAfter is the age at which a pending intent is bundled and gossiped again. It is longer than the two minutes for
 	// which gossip drops identical messages.
 	regossipAfter = 130 * time.Second
@@ -147,8 +148,10 @@ func (b *Bundler) bundle(ctx context.Context, entries []mempool.Entry) {
 func (b *Bundler) pack(ctx context.Context, entries []mempool.Entry) {
 	list := make([]*intent.Signed, len(entries))
 	ids := make([]intent.ID, len(entries))
+	contents := make([]ledger.BundleIntent, len(entries))
 	for i, e := range entries {
 		list[i], ids[i] = e.Signed, e.ID
+		contents[i].ID, contents[i].Signed, contents[i].Size = e.ID, e.Signed, e.Size
 	}
 	data := intent.EncodeList(list)
 	cid, kept, err := b.Pins.Pin(ctx, data, func(cid ledger.CID) error {
@@ -161,6 +164,8 @@ func (b *Bundler) pack(ctx context.Context, entries []mempool.Entry) {
 	if !kept {
 		return
 	}
+
+	b.Pool.KeepContents(cid, contents)
 
 	if slices.ContainsFunc(entries, func(e mempool.Entry) bool { return len(e.Bundles) == 0 }) {
 		b.Made.Notify()
