@@ -18,15 +18,20 @@ import (
 // isOpening reports whether a record is that of an opening without a reference.
 func (r *record) isOpening() bool { return r.suffix != keptSuffix && r.last().Kind == intent.Session }
 
-// dropPath returns the empty file which shows that a wait has reported an opening as dropped or stalled.
+// dropPath returns the empty file which shows that the last wait for an opening has failed.
 func (o *Outbox) dropPath(name string) string {
 	return filepath.Join(o.dir, receiptsDir, name+".dropped")
 }
 
-// noteDrop stores that a wait reports an opening as dropped or stalled. If that fails, a repeat asks the nodes.
-func (c *Client) noteDrop(s *IntentStatus) {
-	if path := c.dropPaths.get(s.ID); path != "" && (s.State == Dropped || s.Stalled()) {
+// noteWait stores how a wait for an opening has ended. A node can make any wait time out, so each error counts as a
+// drop does. If the note cannot be written, a repeat asks the nodes.
+func (c *Client) noteWait(id intent.ID, s *IntentStatus, err error) {
+	switch path := c.dropPaths.get(id); {
+	case path == "":
+	case err != nil || s.State == Dropped || s.Stalled():
 		_ = writeUnflushed(path, nil)
+	case s.State != Pending || len(s.Confirmed) > 0:
+		_ = os.Remove(path) // If it stays, the next equal call reports that opening once more.
 	}
 }
 

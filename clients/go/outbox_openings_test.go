@@ -77,6 +77,17 @@ func TestAnEqualOpeningIsANewOneOnlyAfterASuccess(t *testing.T) {
 
 		return open(p)
 	}
+	cancelledWait := func(p *payer) Sent {
+		sent := open(p)
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+
+		if _, err := p.box.node.AwaitSession(ctx, p.file, *sent.ID, nil); !errors.Is(err, context.Canceled) {
+			t.Errorf("got %v, want %v", err, context.Canceled)
+		}
+
+		return sent
+	}
 
 	for name, c := range map[string]struct {
 		first   func(*payer) Sent
@@ -99,6 +110,17 @@ func TestAnEqualOpeningIsANewOneOnlyAfterASuccess(t *testing.T) {
 
 			if _, err := p.box.node.AwaitSession(t.Context(), p.file, *sent.ID, nil); !errors.Is(err, ErrStalled) {
 				t.Errorf("got %v, want %v", err, ErrStalled)
+			}
+
+			return sent
+		}},
+		"its wait is cancelled": {first: cancelledWait},
+		"its wait is cancelled, and the next one succeeds": {wantNew: true, first: func(p *payer) Sent {
+			sent := cancelledWait(p)
+			p.set(sent.Signed, Settled)
+
+			if _, err := p.box.node.AwaitSession(t.Context(), p.file, *sent.ID, nil); err != nil {
+				t.Errorf("got %v, want the session", err)
 			}
 
 			return sent

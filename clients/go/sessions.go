@@ -35,6 +35,8 @@ func (c *Client) AwaitSession(
 		}
 
 		if !pause(ctx, awaitEvery) {
+			c.noteWait(id, s, ctx.Err())
+
 			return s, fmt.Errorf("waiting until the session %s can sign: %w", id, ctx.Err())
 		}
 	}

@@ -32,6 +32,7 @@ class Repeats(WithAStore):
             "refused by HTTP": lambda: mock.patch.object(self.node, "post", side_effect=NodeError(400, "bad", "")),
             "unanswered": lambda: mock.patch.object(self.node, "fault", "loses answers"),
             "dropped at once": lambda: mock.patch.object(self.node, "admit", return_value={"state": "dropped"}),
+            "pending until the wait ends": lambda: showing({"state": "pending"}),
             "dropped": lambda: showing({"state": "dropped"}),
             "stalled": lambda: showing({"state": "pending", "pending": {"code": "superseded", "stalled": True}}),
         }
@@ -118,6 +119,15 @@ class Repeats(WithAStore):
         self.assertEqual([self.open(client), self.open(client)], [first, first])
 
         client.wait(first)
+        self.assertEqual(self.open(client)["nonce"], 2)
+
+    def test_after_a_timeout_and_a_successful_wait_an_equal_opening_is_a_new_one(self) -> None:
+        client = self.start()
+        sent = client.submit(self.open(client))
+        with self.lies()["pending until the wait ends"]():
+            self.assertRaises(TimeoutError, client.wait, sent, timeout=-1)
+
+        client.wait(sent)
         self.assertEqual(self.open(client)["nonce"], 2)
 
     def test_an_opening_that_has_not_failed_is_followed_by_a_new_one(self) -> None:

@@ -30,8 +30,8 @@ export async function findRepeatedOpening(settings: Settings, plan: WishPlan): P
   return (await store.active()).find((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual(r))?.reference;
 }
 
-/** Stores an opening as failed that a node has taken, and now calls dropped or stalled. `reported` is its record, if this client has sent it. */
-export async function keepDroppedOpening(settings: Settings, store: Outbox, id: IntentId, reported: OutboxRecord | undefined): Promise<void> {
+/** Stores an opening as failed that a node has taken, and that its caller has not seen succeed. `reported` is its record, if this client has sent it. */
+export async function keepFailedOpening(settings: Settings, store: Outbox, id: IntentId, reported: OutboxRecord | undefined): Promise<void> {
   const stored = (await store.active([id])).filter((record) => record.id === id);
   const kept = stored.find((record) => !isHold(record));
   const sent = kept ?? reported ?? stored[0];
@@ -43,5 +43,14 @@ export async function keepDroppedOpening(settings: Settings, store: Outbox, id: 
     const deleted = { ...sent, ...(isHold(sent) && { reference: randomReference(), wish: 'session []' }) };
     delete deleted.revision; // A shared store inserts it anew.
     await store.set(asFailedOpening(kept ?? deleted, settings.clock.now()));
+  }
+}
+
+/** Lets an equal call open another session, once a later wait has proven an opening that was stored as failed. */
+export async function closeProvenOpening(settings: Settings, store: Outbox, id: IntentId): Promise<void> {
+  for (const record of await store.active([id])) {
+    if (record.id === id && isFailedOpening(record) && !settings.turns.active.has(record.reference)) {
+      await store.set(inStage(record, 'taken'));
+    }
   }
 }

@@ -68,6 +68,31 @@ for (const [name, createStore] of Object.entries({ memory: createMemoryStore, ta
   });
 }
 
+for (const [kind, call] of Object.entries(calls)) {
+  test(`the repeat of ${kind === 'issue' ? 'an' : 'a'} ${kind} whose wait was aborted keeps its nonce`, async () => {
+    const { device, liar, clock } = world(0);
+    const ask = await device().ask({ signer: bob, item: 'axe', mint: mint.mint, amount: 5n, reference: 'axe' });
+    const store = createMemoryStore();
+    liar.lie = lies['dropped later'];
+
+    for (let k = 0; k < 3; k++, liar.floor++, clock.time += 2000) {
+      const client = device({ ...store });
+      const { id } = await call(client, ask);
+      await assert.rejects(client.waitFor(id, 'settled', { signal: AbortSignal.abort() }), { name: 'AbortError' });
+    }
+    assert.deepEqual(new Set([...liar.intents.values()].map(({ nonce }) => nonce)), new Set([1n]));
+  });
+}
+
+test('after an aborted wait and a successful one, an equal opening is a new one', async () => {
+  const { client } = world(0);
+  const { id } = await client.openSession(opening);
+  await assert.rejects(client.waitForSession(id, { signal: AbortSignal.abort() }), { name: 'AbortError' });
+
+  await client.waitForSession(id);
+  assert.equal((await client.openSession(opening)).signed.nonce, 2n);
+});
+
 test('an opening whose nonce another intent has used gets a new one', async () => {
   const { client, device, liar } = world(0, lies.refused);
   await assert.rejects(client.openSession(opening));
