@@ -122,6 +122,25 @@ for (const reloads of [false, true]) {
   });
 }
 
+test('a payment in doubt is announced if the history shows it before the outbox asks again', bounded, async (t) => {
+  const page = await open(t);
+  await fill(page, 'late');
+  const posted = page.waitForRequest((request) => request.method() === 'POST');
+  await pressInTunnel(page, 'Pay', 'request');
+
+  // The outbox hears that no node has the payment, and pauses. The page is then cut off until it has settled.
+  await page.waitForResponse('**/api/intents/*');
+  await page.route('**/api/**', (route) => route.abort());
+  const { results } = await (await page.request.fetch(await posted, { failOnStatusCode: true })).json();
+  await client.waitFor(results[0].id, 'settled', until());
+  await page.unroute('**/api/**');
+
+  await sees(page, '#intents li', /late.*settled/);
+  assert.equal(await page.locator('#notice').isVisible(), false, 'the notice that its fate is unknown');
+  await sees(page, '#result', 'Paid 1 TUSD');
+  await sees(page, '#intents li', /late.*It is settled/);
+});
+
 test('a form that is filled in anew after a lost answer is a second payment', bounded, async (t) => {
   const page = await open(t);
   await fill(page, 'tip');
