@@ -13150,7 +13150,7 @@ async function findRepeatedOpening(settings, plan) {
   };
   return (await store.active()).find((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual3(r))?.reference;
 }
-async function keepDroppedOpening(settings, store, id, reported) {
+async function keepFailedOpening(settings, store, id, reported) {
   const stored = (await store.active([id])).filter((record) => record.id === id);
   const kept = stored.find((record) => !isHold(record));
   const sent = kept ?? reported ?? stored[0];
@@ -13161,6 +13161,13 @@ async function keepDroppedOpening(settings, store, id, reported) {
     const deleted = { ...sent, ...isHold(sent) && { reference: randomReference(), wish: "session []" } };
     delete deleted.revision;
     await store.set(asFailedOpening(kept ?? deleted, settings.clock.now()));
+  }
+}
+async function closeProvenOpening(settings, store, id) {
+  for (const record of await store.active([id])) {
+    if (record.id === id && isFailedOpening(record) && !settings.turns.active.has(record.reference)) {
+      await store.set(inStage(record, "taken"));
+    }
   }
 }
 
@@ -13789,12 +13796,27 @@ var Wishes = class {
     if (status.state === "dropped" && given !== void 0) {
       this.nonces.forget(given.signed);
     }
-    if ((status.state === "dropped" || isStalled(status)) && ((given?.signed ?? status.intent)?.kind ?? "session") === "session") {
-      await glance.at((store) => keepDroppedOpening(this.settings, store, status.id, this.reported.get(status.id)));
+    if (status.state === "dropped" || isStalled(status)) {
+      await this.doubtOpening(status.id, status.intent, glance);
     }
     if (status.state === "settled" || deniesReceipt(status)) {
       await glance.at((store) => this.updateReceipt(store, status));
     }
+  }
+  /**
+   * Returns the result of a caller's wait, and stores what the caller learns of an opening. A node can make any wait time
+   * out, so each error counts as a failure. The wait's signal may have ended by then, and does not apply to the store.
+   */
+  async afterWait(id, wait) {
+    const glance = new Glance(this.settings, void 0);
+    const status = await wait.catch(async (error) => {
+      await this.doubtOpening(id, this.asked.get(id), glance);
+      throw error;
+    });
+    if (status.intent?.kind === "session") {
+      await glance.at((store) => closeProvenOpening(this.settings, store, id));
+    }
+    return status;
   }
   /** Returns the error of a wait whose intent is dropped. */
   async dropError({ id, why, intent = this.askedFor(id) }, signal) {
@@ -13816,6 +13838,12 @@ var Wishes = class {
       await store.delete(reference);
     };
     return this.active.has(reference) ? remove() : this.lock.run(reference, remove);
+  }
+  /** Stores an intent as a failed opening, unless it is known to be of another kind. */
+  async doubtOpening(id, intent, glance) {
+    if (((this.nodes.given.get(id)?.signed ?? intent)?.kind ?? "session") === "session") {
+      await glance.at((store) => keepFailedOpening(this.settings, store, id, this.reported.get(id)));
+    }
   }
   /** Stores or removes the receipt of a reference, unless a call is working on that. */
   async updateReceipt(store, status) {
@@ -13906,7 +13934,10 @@ function createParadoxClient(config) {
     setBudget,
     revokeSession,
     ...new Bids(settings, nodes, time, wishes.sender, intents).calls(),
-    waitForSession: (id, options) => waitForSession(settings, nodes, follower, idOf(network, id), options?.signal),
+    waitForSession: (given, options) => {
+      const id = idOf(network, given);
+      return wishes.afterWait(id, waitForSession(settings, nodes, follower, id, options?.signal));
+    },
     sessions: (key, options) => fetchSessions(nodes, parseKey(key), options?.signal),
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
     ensureCanPay: (w, options) => ensureCanPay(payer, w, options),
@@ -13937,7 +13968,10 @@ function createParadoxClient(config) {
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
     status: (id, options) => show2(watch(id), options ?? {}),
     follow: (id, options) => follower.follow(watch(id), options ?? {}),
-    waitFor: (id, state, options) => follower.waitFor(watch(id), state, options?.signal),
+    waitFor: (given, state, options) => {
+      const id = watch(given);
+      return wishes.afterWait(id, follower.waitFor(id, state, options?.signal));
+    },
     events: (options) => readEvents(settings, nodes, options?.signal),
     wallet: (key, options) => wallet(settings, nodes, parseKey(key), options ?? {}),
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),
