@@ -183,7 +183,7 @@ func (s *subscriber) spendAll(t *testing.T) {
 	lowering.Replaces = s.terms.Nonce
 
 	s.net.until(t, "the payment of the key", func() bool {
-		return uint64(s.wallet(t).StandingSessions[0].Used) == lowering.MaxVolume
+		return s.wallet(t).StandingSessions[0].Used == lowering.MaxVolume
 	})
 	s.settle(t, lowering)
 }

@@ -148,7 +148,7 @@ func TestTheCostOfAClosingIncludesItsTopUp(t *testing.T) {
 	c.endDelay()
 	rent := c.has(newcomer, 0, 100).Entry.Rent
 	c.do(newcomer, ask(newcomer, wire.MoveClose, 0))
-	if got := c.lamports(alice); got <= uint64(rent) {
+	if got := c.lamports(alice); got <= rent {
 		t.Errorf("the opener got %d lamports, want more than the rent of %d", got, rent)
 	}
 }
