@@ -23,7 +23,7 @@ type block struct {
 	statements   int
 	reached      bool
 
-	// function has it, and text is the line in which it begins.
+	// function has it, and text is the line that opens its branch, or else its first line.
 	function, text string
 	// forwards is set if it only returns after a check of err.
 	forwards bool
@@ -125,8 +125,13 @@ func (s *source) describe(b *block) error {
 		return fmt.Errorf("%s has no line %d; the profile is of other sources", b.file, b.line)
 	}
 
-	text, _, _ := strings.Cut(s.lines[b.line-1], " // ")
-	b.text = strings.TrimSpace(text)
+	line := b.line
+
+	opens := func(opener token.Pos, body []ast.Stmt) {
+		if s.begins(b, body) {
+			line = s.positions.Position(opener).Line
+		}
+	}
 
 	for node := range ast.Preorder(s.syntax) {
 		switch x := node.(type) {
@@ -134,18 +139,32 @@ func (s *source) describe(b *block) error {
 			if s.positions.Position(x.Pos()).Line <= b.line && b.line <= s.positions.Position(x.End()).Line {
 				b.function = nameOf(x)
 			}
+		case *ast.BlockStmt:
+			opens(x.Lbrace, x.List)
+		case *ast.CommClause:
+			opens(x.Colon, x.Body)
 		case *ast.IfStmt:
-			b.forwards = b.forwards || (s.begins(b, x.Body.Lbrace) && forwards(x.Cond, x.Body.List))
+			b.forwards = b.forwards || (s.begins(b, x.Body.List) && forwards(x.Cond, x.Body.List))
 		case *ast.CaseClause:
-			b.forwards = b.forwards || (s.begins(b, x.Colon+1) && len(x.List) == 1 && forwards(x.List[0], x.Body))
+			opens(x.Colon, x.Body)
+			b.forwards = b.forwards || (s.begins(b, x.Body) && len(x.List) == 1 && forwards(x.List[0], x.Body))
 		}
 	}
+
+	text, _, _ := strings.Cut(s.lines[line-1], " // ")
+	b.text = strings.TrimSpace(text)
 
 	return nil
 }
 
-func (s *source) begins(b *block, pos token.Pos) bool {
-	at := s.positions.Position(pos)
+// begins reports whether a block is the first of a body. A profile places a block at its first statement.
+func (s *source) begins(b *block, body []ast.Stmt) bool {
+	if len(body) == 0 {
+		return false
+	}
+
+	at := s.positions.Position(body[0].Pos())
+
 	return at.Line == b.line && at.Column == b.column
 }
 

@@ -22,13 +22,13 @@ func (t *thing) pay(n int) error {
 func unused() { panic(0) }
 `
 	sampleProfile = "mode: set\n" +
-		module + "a/a.go:3.34,4.33 1 1\n" +
+		module + "a/a.go:4.2,4.33 1 1\n" +
 		"mode: set\n" +
-		module + "a/a.go:3.34,4.33 1 0\n" +
-		module + "a/a.go:4.33,6.3 1 0\n" +
+		module + "a/a.go:4.2,4.33 1 0\n" +
+		module + "a/a.go:5.3,6.1 1 0\n" +
 		module + "a/a.go:7.2,7.12 1 1\n" +
-		module + "a/a.go:7.12,9.3 1 0\n" +
-		module + "a/a.go:13.15,13.27 1 0\n"
+		module + "a/a.go:8.3,9.1 1 0\n" +
+		module + "a/a.go:13.17,13.27 1 0\n"
 
 	rare   = "a/a.go thing.pay: if n == 0 {\n"
 	unused = "a/a.go unused\n"
