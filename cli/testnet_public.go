@@ -25,7 +25,7 @@ type testnetFlags struct {
 	MaxItems       int  `help:"Items that one issuer can ever make; default: 1024." placeholder:"N"`
 	MaxIntents     int  `help:"Intents per height; default: 10000." placeholder:"N"`
 	MaxBatchBytes  int  `help:"Size of a batch; default: 4194304." placeholder:"BYTES"`
-	NetworkVersion int  `help:"The version of the network file, 2 to 4; default: 4." placeholder:"N"`
+	NetworkVersion int  `help:"The version of the network file, 2 to 5; default: 5." placeholder:"N"`
 
 	FaucetSOL   string         `name:"faucet-sol" help:"SOL per gift; default: 5, or 1 if public." placeholder:"N"`
 	FaucetUnits *uint64        `help:"Tokens of each mint per gift; default: 1000." placeholder:"N"`

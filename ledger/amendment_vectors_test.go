@@ -101,6 +101,7 @@ func adoptionVectors(t *testing.T, f *network.File) (out []adoptionVector) {
 		{FeeBps: new(uint64(0))},
 		{FeeBps: new(uint64(5)), Notice: f.LeastNotice()},
 		{FeeBps: new(uint64(network.MaxAmendedFeeBps)), Notice: 604_800},
+		{Version: network.SplitVersion},
 	} {
 		adoption := network.Adoption{Height: uint64(100 * (i + 1)), Time: f.Time + int64(3600*(i+1)), Amendment: a}
 
@@ -155,7 +156,7 @@ func refusedAdoptions(t *testing.T, f *network.File) (out []refusedAdoption) {
 		{"a setting that never changes", one(`"withdraw_delay": 60`), "[0].withdraw_delay"},
 		{"the same version", one(`"version": 2`), "[0].version"},
 		{"a lower version", one(`"version": 3`) + "," + at(6, 0, `"version": 2`), "[1].version"},
-		{"an unknown version", one(`"version": 5`), "[0].version"},
+		{"an unknown version", one(`"version": 6`), "[0].version"},
 		{"the same limit", one(`"max_intents": 10000`), "[0].max_intents"},
 		{"fewer intents", one(`"max_intents": 9999`), "[0].max_intents"},
 		{"fewer bytes", one(`"max_batch_bytes": 4096`), "[0].max_batch_bytes"},

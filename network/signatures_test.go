@@ -197,7 +197,7 @@ func TestVersion3ChangesOnlyTheDigestOfTheRest(t *testing.T) {
 		t.Errorf("got the hash %s, want %s, which version 2 does not have", got, want)
 	}
 
-	for version, isRead := range map[int]bool{2: true, 3: true, 4: true, 5: false} {
+	for version, isRead := range map[int]bool{2: true, 3: true, 4: true, 5: true, 6: false} {
 		cofactored.Version = version
 		if _, err := Parse(cofactored.JSON()); (err == nil) != isRead {
 			t.Errorf("version %d: got %v, want it read %t", version, err, isRead)

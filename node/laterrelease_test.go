@@ -32,7 +32,7 @@ func (c *cluster) dialLater(ids ...intent.ID) *client.Client {
 		body := answer.Body.Bytes()
 		for _, id := range ids {
 			version := regexp.MustCompile(`(?s)(` + id.String() + `.*?)"v": ?1`)
-			body = version.ReplaceAll(body, []byte(`$1"royalty":{},"v":6`))
+			body = version.ReplaceAll(body, []byte(`$1"escrow":{},"v":8`))
 		}
 
 		w.WriteHeader(answer.Code)
