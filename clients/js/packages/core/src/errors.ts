@@ -1,5 +1,5 @@
 import type * as codes from './codes.js';
-import type { RefusalCode } from './types.js';
+import type { RefusalCode, Share } from './types.js';
 
 /** What one node answered, or the reason why it did not. */
 export interface NodeAttempt {
@@ -73,6 +73,8 @@ export interface ParadoxErrorContexts {
     to?: string;
     mint?: string;
     amount?: bigint;
+    /** The shares that the payment has on top of `amount`, if it has any. */
+    shares?: readonly Share[];
     /** Its state. While that is `unknown`, it may be settled. */
     state?: 'unknown' | 'pending' | 'accepted' | 'settled' | 'dropped';
     /** All this in words. */

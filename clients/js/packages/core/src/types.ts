@@ -69,6 +69,12 @@ export interface IntentBase {
   readonly expires: bigint;
 }
 
+/** A further payee of a payment or a sale, and the base units that it receives. */
+export interface Share {
+  readonly to: Key;
+  readonly amount: bigint;
+}
+
 /** A payment. Amounts are base units of `mint`; the fee is paid on top. */
 export interface PayIntent extends IntentBase {
   readonly kind: 'pay';
@@ -76,7 +82,10 @@ export interface PayIntent extends IntentBase {
   readonly signer?: Key;
   readonly to: Key;
   readonly mint: Key;
+  /** What `to` receives. */
   readonly amount: bigint;
+  /** They come on top of `amount`, and are sorted by their keys as bytes. */
+  readonly shares?: readonly Share[];
   readonly fee?: bigint;
   readonly memo?: string;
 }
@@ -87,6 +96,8 @@ export interface AskIntent extends IntentBase {
   readonly to?: Key;
   readonly mint: Key;
   readonly amount: bigint;
+  /** They come out of the price, and are sorted by their keys as bytes. That of the item's issuer is its royalty. */
+  readonly shares?: readonly Share[];
   readonly item: string;
   readonly quantity?: bigint;
   readonly memo?: string;
@@ -137,6 +148,8 @@ export interface IssueIntent extends IntentBase {
   readonly kind: 'issue';
   readonly to: Key;
   readonly item: string;
+  /** What the issuer receives of each resale, in hundredths of a percent. */
+  readonly royalty?: bigint;
 }
 
 /** One wish of a wallet. */

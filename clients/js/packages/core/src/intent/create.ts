@@ -1,19 +1,20 @@
 import { parseIntentId, parseKey } from '../bytes.js';
-import { PARADOX_ERROR__INTENT__INVALID_AMOUNT, PARADOX_ERROR__INTENT__INVALID_LIFETIME, PARADOX_ERROR__NETWORK__UNKNOWN_MINT } from '../codes.js';
+import { PARADOX_ERROR__INTENT__INVALID_LIFETIME } from '../codes.js';
 import { ParadoxError } from '../errors.js';
 import type {
-  Action, AskIntent, BuyIntent, CancelIntent, Intent, IntentKind, IssueIntent, Key, Mint, Network, PayIntent, Period, RevokeIntent,
+  Action, AskIntent, BuyIntent, CancelIntent, Intent, IntentKind, IssueIntent, Key, Network, PayIntent, Period, RevokeIntent,
   SessionIntent,
 } from '../types.js';
-import { checkIntent, findMint } from './check.js';
+import { mintOf, parseAmount } from './amounts.js';
+import type { Amount } from './amounts.js';
+import { checkIntent } from './check.js';
+import { dividePrice, divideSale, parseRoyalty } from './divide.js';
+import type { Royalty, Shares } from './divide.js';
 import { feeOf } from './fee.js';
-import { malformed, maxInteger, standingFields } from './fields.js';
+import { malformed, standingFields } from './fields.js';
 import type { Fields } from './fields.js';
 import { sortPayees } from './standing.js';
-import { compact, formatAmount } from './text.js';
-
-/** An amount: a bigint is base units, a string is in the mint's own unit, such as `'1.5'`. */
-export type Amount = bigint | string;
+import { compact } from './text.js';
 
 /** What every intent needs besides its wish. */
 export interface IntentFrame {
@@ -23,41 +24,6 @@ export interface IntentFrame {
   readonly created: bigint;
   /** Seconds. By default half an hour (longer with a window), a day for an ask, a week for a session, or the longest that the network allows. */
   readonly lifetime?: number;
-}
-
-/** A mint of the network, by its symbol or its key. */
-export function mintOf(network: Network, text: string): Mint {
-  const mint = findMint(network, text);
-  if (mint === undefined) {
-    throw new ParadoxError(PARADOX_ERROR__NETWORK__UNKNOWN_MINT, { mint: text, network: network.name, known: network.mints.map((m) => m.symbol) });
-  }
-  return mint;
-}
-
-/** Reads an amount as base units. It rounds nothing. */
-export function parseAmount(amount: Amount, mint: Mint): bigint {
-  const wrong = (detail: string): Error => new ParadoxError(PARADOX_ERROR__INTENT__INVALID_AMOUNT, { amount: String(amount), detail });
-  let base: bigint;
-  if (typeof amount === 'bigint') {
-    base = amount;
-  } else {
-    const [, whole, fraction = ''] = /^([0-9]{1,40})(?:\.([0-9]{1,40}))?$/.exec(amount) ?? [];
-    if (whole === undefined) {
-      throw wrong(`write it in ${mint.symbol} with digits and at most one point, such as 1.5, or give base units as a bigint`);
-    }
-    const digits = fraction.replace(/0+$/, '');
-    if (digits.length > mint.decimals) {
-      throw wrong(`${mint.symbol} has ${mint.decimals} decimals`);
-    }
-    base = BigInt(whole + digits.padEnd(mint.decimals, '0'));
-  }
-  if (base < 1n) {
-    throw wrong('an amount of zero moves nothing');
-  }
-  if (base > maxInteger) {
-    throw wrong(`an intent holds at most ${formatAmount(maxInteger, mint)}`);
-  }
-  return base;
 }
 
 // Lifetimes in seconds by default; what may not live as long lives as long as it may.
@@ -105,21 +71,24 @@ export interface PayInput extends IntentFrame {
   readonly signer?: string;
   readonly to: string;
   readonly mint: string;
+  /** The whole price. The shares come out of it, and `to` receives the rest. */
   readonly amount: Amount;
+  readonly shares?: Shares | undefined;
   readonly memo?: string;
 }
 
-/** Makes a payment; the fee is filled in. */
+/** Makes a payment; the fee is filled in. The `amount` of the result is what `to` receives. */
 export function createPayIntent(network: Network, input: PayInput): PayIntent {
   const mint = mintOf(network, input.mint);
-  const amount = parseAmount(input.amount, mint);
+  const { price, rest, shares } = dividePrice(network, input);
   return finish(network, input, {
     kind: 'pay',
     signer: signerField(input.from, input.signer),
     to: parseKey(input.to),
     mint: mint.mint,
-    amount,
-    fee: feeField(network, amount),
+    amount: rest,
+    shares: shares.length > 0 ? shares : undefined,
+    fee: feeField(network, price),
     memo: input.memo,
   });
 }
@@ -129,8 +98,11 @@ export interface AskInput extends IntentFrame {
   /** The only allowed buyer. */
   readonly to?: string;
   readonly mint: string;
-  /** The whole price. */
+  /** The whole price. The shares and the royalty come out of it. */
   readonly amount: Amount;
+  readonly shares?: Shares | undefined;
+  /** The rate of the royalty that is due for this sale. A client's `ask` finds it by itself. */
+  readonly royalty?: Royalty | undefined;
   /** The name of an item of the wallet's own, `<issuer>/<name>`, or with a quantity a mint. */
   readonly item: string;
   readonly quantity?: Amount;
@@ -146,12 +118,15 @@ export function itemOf(issuer: string, name: string): string {
 export function createAskIntent(network: Network, input: AskInput): AskIntent {
   const mint = mintOf(network, input.mint);
   const goods = input.quantity === undefined ? undefined : mintOf(network, input.item);
+  const item = goods === undefined ? itemOf(input.from, input.item) : goods.mint;
+  const { price, shares } = divideSale(network, { ...input, item });
   return finish(network, input, {
     kind: 'ask',
     to: input.to === undefined ? undefined : parseKey(input.to),
     mint: mint.mint,
-    amount: parseAmount(input.amount, mint),
-    item: goods === undefined ? itemOf(input.from, input.item) : goods.mint,
+    amount: price,
+    shares: shares.length > 0 ? shares : undefined,
+    item,
     quantity: goods === undefined ? undefined : parseAmount(input.quantity!, goods),
     memo: input.memo,
   });
@@ -268,9 +243,16 @@ export interface IssueInput extends IntentFrame {
   readonly item: string;
   /** Its first owner; by default the wallet. */
   readonly to?: string;
+  /** What the wallet receives of each resale, such as `'5%'`. It is at most 25%, and can never be changed. */
+  readonly royalty?: Royalty | undefined;
 }
 
 /** Makes an intent that creates an item in the wallet's own namespace. */
 export function createIssueIntent(network: Network, input: IssueInput): IssueIntent {
-  return finish(network, input, { kind: 'issue', to: parseKey(input.to ?? input.from), item: itemOf(input.from, input.item) });
+  return finish(network, input, {
+    kind: 'issue',
+    to: parseKey(input.to ?? input.from),
+    item: itemOf(input.from, input.item),
+    royalty: parseRoyalty(input.royalty) || undefined,
+  });
 }

@@ -2,8 +2,9 @@
 import type { FeeRate, Intent, Network } from '../types.js';
 import { refused } from './fields.js';
 import type { Fields } from './fields.js';
+import { totalOf } from './shares.js';
 
-type Charged = Pick<Fields, 'amount' | 'fee' | 'expires'>;
+type Charged = Pick<Fields, 'amount' | 'shares' | 'fee' | 'expires'>;
 
 /** Returns the highest rate that an amendment can set, in basis points. */
 export const highestRate = (founders: bigint): bigint => (founders > 100n ? founders : 100n);
@@ -21,9 +22,10 @@ export const ratesOf = (network: Network): readonly FeeRate[] => network.rates ?
 export const highestFeeOf = (network: Network, amount: bigint): bigint => feeAt(highestRate(ratesOf(network)[0]!.bps), amount);
 
 /** Returns the rates that give an intent's fee, the oldest first. Those that end before the intent come last, and are not `valid`. */
-export function fittingRates(network: Network, { amount = 0n, fee = 0n, expires }: Charged): { bps: bigint; valid: boolean }[] {
+export function fittingRates(network: Network, intent: Charged): { bps: bigint; valid: boolean }[] {
+  const { fee = 0n, expires } = intent;
   return ratesOf(network)
-    .filter(({ bps }) => feeAt(bps, amount) === fee)
+    .filter(({ bps }) => feeAt(bps, totalOf(intent)) === fee)
     .map(({ bps, ends = expires }) => ({ bps, valid: ends >= expires }))
     .sort((a, b) => Number(b.valid) - Number(a.valid));
 }
@@ -38,7 +40,7 @@ export function withFee<I extends Intent>(intent: I, fee: bigint | undefined): I
 /** Throws unless a node with this network file would take the fee of a payment or a buy. */
 export function checkFee(network: Network, i: Charged): void {
   const [rate] = fittingRates(network, i);
-  const due = feeOf(network, i.amount!);
+  const due = feeOf(network, totalOf(i));
   if (rate === undefined) {
     throw refused('bad_fee', 'fee', due === 0n ? 'none is due; leave it out' : `must be exactly ${due}`);
   }

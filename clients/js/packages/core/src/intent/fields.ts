@@ -1,17 +1,17 @@
-import type { Action, Hash, IntentId, IntentKind, Key, Period, RefusalCode } from '../types.js';
+import type { Action, Hash, IntentId, IntentKind, Key, Period, RefusalCode, Share } from '../types.js';
 import { PARADOX_ERROR__INTENT__INVALID } from '../codes.js';
 import { ParadoxError } from '../errors.js';
 
 /** The fields of the wire, in its canonical order: shorter names first, then as bytes. */
 export const wireFields = [
-  'v', 'to', 'ask', 'fee', 'sig', 'ends', 'from', 'item', 'kind', 'memo', 'mint', 'nonce', 'amount', 'payees', 'period', 'signer',
-  'actions', 'created', 'expires', 'network', 'quantity', 'replaces', 'max_volume',
+  'v', 'to', 'ask', 'fee', 'sig', 'ends', 'from', 'item', 'kind', 'memo', 'mint', 'nonce', 'amount', 'payees', 'period', 'shares',
+  'signer', 'actions', 'created', 'expires', 'network', 'royalty', 'quantity', 'replaces', 'max_volume',
 ] as const;
 
 /** The fields of the text, in its order. */
 export const textFields = [
-  'network', 'kind', 'from', 'signer', 'to', 'mint', 'amount', 'fee', 'item', 'quantity', 'ask', 'max_volume', 'period', 'payees',
-  'ends', 'replaces', 'actions', 'nonce', 'created', 'expires', 'memo',
+  'network', 'kind', 'from', 'signer', 'to', 'mint', 'amount', 'shares', 'fee', 'item', 'royalty', 'quantity', 'ask',
+  'max_volume', 'period', 'payees', 'ends', 'replaces', 'actions', 'nonce', 'created', 'expires', 'memo',
 ] as const;
 
 /** The fields that only a standing session has, in the order of the wire. */
@@ -28,8 +28,10 @@ export interface Fields {
   to?: Key | undefined;
   mint?: Key | undefined;
   amount?: bigint | undefined;
+  shares?: readonly Share[] | undefined;
   fee?: bigint | undefined;
   item?: string | undefined;
+  royalty?: bigint | undefined;
   quantity?: bigint | undefined;
   ask?: IntentId | undefined;
   maxVolume?: bigint | undefined;
@@ -47,6 +49,9 @@ export interface Fields {
 /** The largest integer of an intent: what every IPFS client can read. */
 export const maxInteger = (1n << 63n) - 1n;
 
+/** The largest integer that the wire can hold. */
+export const maxUint64 = (1n << 64n) - 1n;
+
 /** The error of an intent that is refused. */
 export function refused(code: RefusalCode, field: string, detail: string): ParadoxError<typeof PARADOX_ERROR__INTENT__INVALID> {
   return new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code, field, detail });
@@ -60,13 +65,13 @@ export function malformed(field: string, detail: string): ParadoxError<typeof PA
 const common: readonly Field[] = ['v', 'sig', 'from', 'kind', 'nonce', 'created', 'expires', 'network'];
 
 const kinds: { readonly [K in IntentKind]: { readonly must: readonly Field[]; readonly may: readonly Field[] } } = {
-  pay: { must: ['to', 'mint', 'amount'], may: ['signer', 'fee', 'memo'] },
-  ask: { must: ['mint', 'amount', 'item'], may: ['to', 'quantity', 'memo'] },
+  pay: { must: ['to', 'mint', 'amount'], may: ['signer', 'fee', 'memo', 'shares'] },
+  ask: { must: ['mint', 'amount', 'item'], may: ['to', 'quantity', 'memo', 'shares'] },
   buy: { must: ['mint', 'amount', 'ask'], may: ['signer', 'fee'] },
   cancel: { must: [], may: ['signer'] },
   session: { must: ['to', 'mint', 'max_volume', 'actions'], may: standingFields },
   revoke: { must: ['to'], may: [] },
-  issue: { must: ['to', 'item'], may: [] },
+  issue: { must: ['to', 'item'], may: ['royalty'] },
 };
 
 /** Reports whether an ask's item is a mint: an item of an issuer has a slash in its text. */
@@ -105,6 +110,8 @@ export function presentFields(i: Fields): Set<Field> {
   put('period', i.period);
   put('payees', i.payees?.length ? i.payees : undefined);
   put('replaces', i.replaces);
+  put('shares', i.shares?.length ? i.shares : undefined);
+  put('royalty', i.royalty);
   if (i.kind === 'ask' && isFungible(i.item)) {
     have.add('quantity');
   }

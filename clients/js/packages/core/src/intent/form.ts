@@ -1,5 +1,7 @@
 import { concatBytes, keyBytes } from '../bytes.js';
 import type { Key, SignatureForm } from '../types.js';
+import { isSplit } from './shares.js';
+import type { Split } from './shares.js';
 
 /** `\xff`, then `solana offchain`; the version of the message, 1; the number of its signers, 1. */
 const preamble = Uint8Array.from([0xff, ...Array.from('solana offchain', (c) => c.charCodeAt(0)), 1, 1]);
@@ -13,10 +15,11 @@ export function messageToSign(key: Key, text: Uint8Array, form: SignatureForm | 
 }
 
 /** The highest `v` of an intent that this release reads. */
-export const newestIntentVersion = 5;
+export const newestIntentVersion = 7;
 
-/** Returns the `v` of an intent. It stands for the form, and for whether the intent is a standing session. */
-export function versionOf({ form, ends }: { readonly form?: SignatureForm; readonly ends?: bigint; readonly nonce: bigint }): number {
-  const [plain, offchain] = ends === undefined ? [1, 3] as const : [4, 5] as const;
-  return form === 'offchain' ? offchain : plain;
+/** Returns the `v` of an intent. It stands for the form, and for a standing session, shares or a royalty. */
+export function versionOf(intent: Split & { readonly form?: SignatureForm; readonly ends?: bigint }): number {
+  const unsplit = intent.ends === undefined ? [1, 3] as const : [4, 5] as const;
+  const [plain, offchain] = isSplit(intent) ? [6, 7] as const : unsplit;
+  return intent.form === 'offchain' ? offchain : plain;
 }

@@ -2,17 +2,16 @@ import { parseHash, parseIntentId, parseSignature, utf8Bytes } from '../bytes.js
 import { isParadoxError } from '../errors.js';
 import { JsonFault, JsonNumber, JsonObject, readJson } from '../json.js';
 import type { JsonValue } from '../json.js';
-import type { Action, Key, Network, Period, SignedIntent } from '../types.js';
+import type { Action, Key, Network, Period, Share, SignedIntent } from '../types.js';
 import { checkShape, intentMints, isAction, isKey } from './check.js';
 import { Draft } from './draft.js';
 import { versionOf } from './form.js';
-import { malformed, maxInteger, presentFields, refused, textFields, wireFields } from './fields.js';
+import { malformed, maxInteger, maxUint64, presentFields, refused, textFields, wireFields } from './fields.js';
 import type { Field, Fields } from './fields.js';
+import { maxShares, sharesRule } from './shares.js';
 
 /** The longest JSON of an intent, in bytes. */
 export const maxIntentJsonBytes = 8 << 10;
-
-const maxUint64 = (1n << 64n) - 1n;
 
 /** The JSON of a signed intent, byte for byte as nodes write it. */
 export function intentToJson(network: Network, signed: SignedIntent): string {
@@ -41,6 +40,8 @@ function jsonValue(network: Network, i: Fields, field: (typeof textFields)[numbe
     case 'actions':
     case 'payees':
       return JSON.stringify(i[field]);
+    case 'shares':
+      return JSON.stringify(i.shares!.map(({ to, amount }) => ({ to, amount: `${amount}` })));
     case 'max_volume':
       return `"${i.maxVolume ?? 0n}"`;
     case 'amount':
@@ -112,6 +113,9 @@ function readField(draft: Draft, field: Field, value: JsonValue): string | undef
         throw malformed(field, 'must be a list of keys');
       }
       draft.payees = value as Key[];
+      return undefined;
+    case 'shares':
+      draft.shares = readShares(draft, value);
       return undefined;
     case 'actions':
       draft.actions = readActions(value);
@@ -194,6 +198,20 @@ function seconds(field: Field, value: JsonValue): bigint {
     throw malformed(field, 'must be 1 to 2^63-1, in unix seconds');
   }
   return n;
+}
+
+function readShares(draft: Draft, value: JsonValue): Share[] {
+  if (!Array.isArray(value) || value.length > maxShares) {
+    throw malformed('shares', sharesRule);
+  }
+  return (value as readonly JsonValue[]).map((share) => {
+    const members = share instanceof JsonObject ? share.members : [];
+    const [to, amount] = ['to', 'amount'].map((wanted) => members.find(([name]) => name === wanted)?.[1]);
+    if (members.length !== 2 || !isKey(to) || typeof amount !== 'string') {
+      throw malformed('shares', 'must have objects with exactly a key in to and a decimal string in amount');
+    }
+    return draft.share(to as Key, decimal('shares', amount));
+  });
 }
 
 function readActions(value: JsonValue): Action[] {

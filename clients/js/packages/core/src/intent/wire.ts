@@ -4,11 +4,12 @@ import type { CborInput } from '../cbor.js';
 import { isParadoxError } from '../errors.js';
 import { PARADOX_ERROR__INTENT__INVALID } from '../codes.js';
 import { concatBytes } from '../bytes.js';
-import type { Action, Key, Period, SignedIntent } from '../types.js';
+import type { Action, Key, Period, Share, SignedIntent } from '../types.js';
 import { Draft } from './draft.js';
 import { versionOf } from './form.js';
 import { malformed, maxInteger, presentFields, refused, wireFields } from './fields.js';
 import type { Field, Fields } from './fields.js';
+import { maxShares, sharesRule } from './shares.js';
 import { maxPayees } from './standing.js';
 
 /** The longest wire form of an intent, in bytes. */
@@ -44,6 +45,8 @@ function wireValue(i: Fields, field: Field, signed: SignedIntent): CborInput {
       return keyBytes(i[field]!);
     case 'payees':
       return i.payees!.map(keyBytes);
+    case 'shares':
+      return i.shares!.map(({ to, amount }) => [keyBytes(to), amount]);
     case 'max_volume':
       return i.maxVolume ?? 0n;
     case 'amount':
@@ -175,6 +178,9 @@ function readField(reader: CborReader, draft: Draft, field: Field): void {
     case 'payees':
       draft.payees = payees(reader);
       return;
+    case 'shares':
+      draft.shares = shares(reader, draft);
+      return;
     case 'kind':
       draft.kind = text(reader, 7);
       return;
@@ -230,6 +236,19 @@ function payees(reader: CborReader): Key[] {
     throw new CborFault(`must be 1 to ${maxPayees} keys`);
   }
   return Array.from({ length: Number(n) }, () => keyFromBytes(fixed(reader, 32)));
+}
+
+function shares(reader: CborReader, draft: Draft): Share[] {
+  const n = reader.expect(cborMajor.list, 'a list');
+  if (n > maxShares) {
+    throw new CborFault(sharesRule);
+  }
+  return Array.from({ length: Number(n) }, () => {
+    if (reader.expect(cborMajor.list, 'a list') !== 2n) {
+      throw new CborFault('must have lists of a key and an amount');
+    }
+    return draft.share(keyFromBytes(fixed(reader, 32)), integer(reader));
+  });
 }
 
 function actions(reader: CborReader): Action[] {

@@ -12,13 +12,14 @@ import { ParadoxError, getErrorMessage, isParadoxError } from '../errors.js';
 import { mayBeJson } from '../filetext.js';
 import { headerDigest } from '../header.js';
 import { intentFromJson } from '../intent/json.js';
+import { proceedsOf } from '../intent/shares.js';
 import { intentText } from '../intent/text.js';
 import { verifyIntent } from '../intent/verify.js';
 import { networkHash, networkOf, totalWeight } from '../network.js';
 import type { NetworkFile } from '../network.js';
 import { parseReceipt, verifyReceipt } from '../receipt.js';
 import type { Receipt } from '../receipt.js';
-import type { Hash, IntentId, Member } from '../types.js';
+import type { Hash, Intent, IntentId, Key, Member, Share } from '../types.js';
 import { findDecision, isLaterVersion, laterFormat, outdatedBy, reading, verifyBatch } from './archive.js';
 import type { Decision, ProofProgress } from './archive.js';
 import { readCar } from './car.js';
@@ -36,6 +37,8 @@ export interface ProofReport {
   readonly id?: IntentId;
   /** The text that its wallet signed, where the file has the intent too. */
   readonly intent?: string;
+  /** Who receives what of a payment or an ask with shares, beginning with the main payee or the seller. */
+  readonly payees?: readonly (Share & { readonly mint: Key })[];
   /** The batch's CID. It is empty for a confirmation. */
   readonly batch: string;
   /** The number of a confirmation's slice. */
@@ -138,19 +141,27 @@ function parsed(what: string, parse: (value: unknown) => Receipt, value: unknown
   }
 }
 
-/** Gives the text of the intent beside a receipt, which must be signed and be the receipt's. */
-function provenText(file: NetworkFile, id: IntentId, value: unknown): string {
+function payeesOf(intent: Intent): Pick<ProofReport, 'payees'> {
+  if (!('shares' in intent)) {
+    return {};
+  }
+  const main = { to: intent.kind === 'pay' ? intent.to : intent.from, amount: proceedsOf(intent) };
+  return { payees: [main, ...intent.shares].map((payee) => ({ ...payee, mint: intent.mint })) };
+}
+
+/** Gives the text and the payees of the intent beside a receipt, which must be signed and be the receipt's. */
+function provenIntent(file: NetworkFile, id: IntentId, value: unknown): Pick<ProofReport, 'intent' | 'payees'> {
   if (isLaterVersion((Object(value) as { v?: unknown }).v)) {
     throw unreadable(laterFormat);
   }
 
   const network = networkOf(file);
   let actual: IntentId;
-  let text: string;
+  let shown: Pick<ProofReport, 'intent' | 'payees'>;
   try {
     const signed = intentFromJson(network, JSON.stringify(value));
     actual = verifyIntent(network, signed);
-    text = intentText(network, signed);
+    shown = { intent: intentText(network, signed), ...payeesOf(signed) };
   } catch (cause) {
     const outdated = outdatedBy(cause);
     throw outdated === undefined ? invalid('the intent beside the receipt', cause) : unreadable(outdated);
@@ -158,7 +169,7 @@ function provenText(file: NetworkFile, id: IntentId, value: unknown): string {
   if (actual !== id) {
     throw invalid(`the intent beside the receipt is another one: ${actual}`);
   }
-  return text;
+  return shown;
 }
 
 /** What a proof shows by itself. `signed` has the fields of its file as the signatures give them. */
@@ -236,7 +247,7 @@ function verifyJsonFile(file: NetworkFile, data: Uint8Array, now: bigint | undef
   const fields = readFields(data);
   const { report, signed } = verifyProofIn(file, fields, now);
 
-  const { differing, extra } = compareCopies(fields, { ...signed, intent: null }); // provenText checks the intent.
+  const { differing, extra } = compareCopies(fields, { ...signed, intent: null }); // provenIntent checks the intent.
   if (differing.length > 0) {
     throw invalid(`the answer beside the receipt: what was signed differs from ${fieldPhrase(differing)}`);
   }
@@ -249,8 +260,8 @@ function verifyJsonFile(file: NetworkFile, data: Uint8Array, now: bigint | undef
   }
 
   const isSigned = 'the intent is signed by its wallet, or by a key that the wallet let sign';
-  const intent = provenText(file, report.id, fields['intent']);
-  return { ...covered, intent, proved: [...report.proved, isSigned], notProved: [...open, ...report.notProved] };
+  const shown = provenIntent(file, report.id, fields['intent']);
+  return { ...covered, ...shown, proved: [...report.proved, isSigned], notProved: [...open, ...report.notProved] };
 }
 
 function* verifyArchive(file: NetworkFile, data: Uint8Array): Generator<ProofProgress, ProofReport, void> {
