@@ -1,7 +1,8 @@
 // Lots and bids as links, and the intents that they stand for (docs/spec/bids.md).
 import {
-  PARADOX_ERROR__CLIENT__BID, ParadoxError, createAskIntent, createBuyIntent, feeAt, formatAmount, formatDecimal, intentId, intentText,
-  messageToSign, mintOf, parseKey, parseSignature, ratesOf, signatureBytes, splitItem, textId, verifyIntentSignature, withFee,
+  PARADOX_ERROR__CLIENT__BID, ParadoxError, createAskIntent, createBuyIntent, feeAt, formatAmount, formatDecimal, formatRoyalty,
+  intentId, intentText, maxRoyalty, messageToSign, mintOf, parseKey, parseSignature, ratesOf, signatureBytes, splitItem,
+  textId, verifyIntentSignature, withFee,
 } from '@phantom-paradox/core';
 import type { AskIntent, BuyIntent, IntentId, Key, Network, SignedIntent } from '@phantom-paradox/core';
 
@@ -13,6 +14,8 @@ export interface Terms {
   /** A price is `least` plus a whole number of steps. */
   readonly least: bigint;
   readonly step: bigint;
+  /** The rate of the royalty that is due for this sale, in hundredths of a percent. It is absent if none is due. */
+  readonly royalty?: bigint;
   readonly opened: bigint;
   /** The seller can accept a bid from `ends` until `expires`. */
   readonly ends: bigint;
@@ -65,7 +68,9 @@ const maxInteger = 2n ** 63n - 1n;
 // The end of the year 9999, so that every time can be shown as a date.
 const maxTime = 253_402_300_799n;
 
-const termNames = ['seller', 'item', 'mint', 'least', 'step', 'opened', 'ends', 'expires', 'nonce', 'tries'] as const;
+const termNames = ['seller', 'item', 'mint', 'least', 'step', 'royalty', 'opened', 'ends', 'expires', 'nonce', 'tries'] as const;
+
+const namesIn = (terms: Terms): (keyof Terms)[] => termNames.filter((name) => terms[name] !== undefined);
 
 /** Returns the error of a lot or a bid. */
 export const bidError = (detail: string): Error => new ParadoxError(PARADOX_ERROR__CLIENT__BID, { detail });
@@ -83,8 +88,9 @@ export const linkOf = (given: Linked): string => String(typeof given === 'string
 /** Returns the text that the seller signs. */
 export function lotText(network: Network, terms: Terms): string {
   const mint = mintOf(network, terms.mint);
-  const shown = { ...terms, least: formatAmount(terms.least, mint), step: formatAmount(terms.step, mint) };
-  return ['Paradox lot v1', `network: ${network.name} ${network.hash}`, ...termNames.map((name) => `${name}: ${shown[name]}`)].join('\n');
+  const amounts = { least: formatAmount(terms.least, mint), step: formatAmount(terms.step, mint) };
+  const shown = { ...terms, ...amounts, royalty: formatRoyalty(terms.royalty ?? 0n) };
+  return ['Paradox lot v1', `network: ${network.name} ${network.hash}`, ...namesIn(terms).map((name) => `${name}: ${shown[name]}`)].join('\n');
 }
 
 const termsId = (network: Network, terms: Terms): string => textId(new TextEncoder().encode(lotText(network, terms)));
@@ -92,6 +98,10 @@ const termsId = (network: Network, terms: Terms): string => textId(new TextEncod
 /** Throws unless the terms are valid. */
 export function checkTerms({ maxAge }: Network, t: Terms): void {
   demand(splitItem(t.item) !== undefined, 'the item must be ISSUER/NAME');
+  if (t.royalty !== undefined) {
+    demand(t.royalty >= 1n && t.royalty <= maxRoyalty, `royalty must be 1 to ${maxRoyalty} hundredths of a percent`);
+    demand(splitItem(t.item)!.issuer !== t.seller, 'no royalty is due if the issuer sells');
+  }
   demand(Number.isInteger(t.tries) && t.tries >= 1 && t.tries <= maxTries, `tries must be 1 to ${maxTries}`);
   demand(t.nonce + BigInt(t.tries) <= maxInteger, 'the nonce is too large');
   demand(t.opened <= t.ends && t.ends < t.expires && t.expires <= maxTime, 'the times are out of order');
@@ -111,7 +121,7 @@ export function checkOffer(network: Network, t: Terms, offer: Omit<Offer, 'nonce
 /** Builds the ask that accepts an offer in a try, from 0. */
 export function askOf(network: Network, t: Terms, { bidder, amount, placed }: Offer, attempt: number): AskIntent {
   return createAskIntent(network, {
-    from: t.seller, to: bidder, item: t.item, mint: t.mint, amount, nonce: t.nonce + BigInt(attempt),
+    from: t.seller, to: bidder, item: t.item, mint: t.mint, amount, royalty: t.royalty, nonce: t.nonce + BigInt(attempt),
     created: t.opened, lifetime: Number(t.expires - t.opened), memo: `${memoPrefix}${placed} ${termsId(network, t).slice(-32)}`,
   });
 }
@@ -126,7 +136,7 @@ export function buyOf(network: Network, t: Terms, offer: Offer, attempt: number)
 
 /** Returns the data of a lot's link. The terms of a direct bid have an empty signature. */
 export function lotData(network: Network, terms: Terms, sig: string): string {
-  return `network=${network.hash}&${termNames.map((name) => `${name}=${terms[name]}`).join('&')}&sig=${sig}`;
+  return `network=${network.hash}&${namesIn(terms).map((name) => `${name}=${terms[name]}`).join('&')}&sig=${sig}`;
 }
 
 /** Returns what a bid's link has after the data of its lot. */
@@ -165,6 +175,7 @@ export class Link {
       seller: parseKey(this.text('seller')), item: this.text('item'), mint: parseKey(this.text('mint')),
       least: this.integer('least'), step: this.integer('step'), opened: this.integer('opened'), ends: this.integer('ends'),
       expires: this.integer('expires'), nonce: this.integer('nonce'), tries: Number(this.integer('tries')),
+      ...(this.values.has('royalty') && { royalty: this.integer('royalty') }),
     };
     checkTerms(network, terms);
     return terms;

@@ -1,5 +1,5 @@
 // What the nodes know that bears on a lot or a bid. Only a sale is proven; the rest is their word.
-import { feeOf, fittingRates, intentId, parseIntentId, signingKey, splitItem } from '@phantom-paradox/core';
+import { feeOf, fittingRates, formatPercentage, intentId, parseIntentId, signingKey, splitItem } from '@phantom-paradox/core';
 import type { Intent, IntentId, Key } from '@phantom-paradox/core';
 
 import { askOf, demand } from './bidlinks.js';
@@ -7,6 +7,7 @@ import type { Bid, Offer, Terms } from './bidlinks.js';
 import type { Settings } from './config.js';
 import type { Nodes } from './nodes.js';
 import { askNonces, nonceWindow } from './nonces.js';
+import { royaltyDue } from './royalties.js';
 import { listedSessions, readSession } from './sessions.js';
 import type { Session } from './sessions.js';
 import { fetchStatus, isStalled } from './status.js';
@@ -60,7 +61,7 @@ export class Inquiry {
     private readonly time: NetworkTime,
     readonly signal: AbortSignal | undefined,
     /** The only node that is asked about items, accounts and nonces, if it is not empty. */
-    private readonly witness = '',
+    readonly witness = '',
   ) {
     const { params } = settings.file;
     this.began = settings.clock.now();
@@ -184,6 +185,11 @@ export class Inquiry {
     if (parted >= t.opened) {
       const wait = parted + 1 - Number(await this.now());
       return `it dates from before the seller last parted with the item${wait > 0 ? `; new terms can begin in ${wait} seconds` : ''}`;
+    }
+
+    const due = await royaltyDue(this, t);
+    if (due !== (t.royalty ?? 0n)) {
+      return `its terms have a royalty of ${formatPercentage(t.royalty ?? 0n)}, but ${formatPercentage(due)} is due`;
     }
     return (await this.account(t.seller, t.mint)).funds === undefined ? 'the seller has no entry for the mint; a deposit opens one' : undefined;
   }

@@ -67,6 +67,7 @@ export class Call {
   private readonly heard: IntentStatus[] = [];
   private found: Finding | undefined;
   private prepared: Outcome | undefined;
+  private lookedUp: Promise<void> | undefined;
   private hasWaited = false;
   // How the last call of an opening has ended that this one repeats without a reference.
   private opening: 'failed' | 'uncertain' | undefined;
@@ -304,6 +305,7 @@ export class Call {
   private async signNew(): Outcome {
     const { network, reference, inquiry } = this;
     const plan = this.plan!;
+    await this.lookUp(); // Other calls of the key wait while this one drafts.
     const other = await this.prepare();
     if (other !== undefined) {
       return this.adopt(other);
@@ -335,6 +337,11 @@ export class Call {
     return this.submit(false);
   }
 
+  /** Runs the plan's look-up, once per call. */
+  private lookUp(): Promise<void> | undefined {
+    return this.lookedUp ??= this.plan!.lookUp?.();
+  }
+
   /** Runs the plan's preparation, once per call. */
   private prepare(): Outcome {
     const { prepare, build } = this.plan!;
@@ -351,12 +358,14 @@ export class Call {
 
   /** Returns the caller's wish with the nonce and the time of a stored draft. Anyone who can write the store can edit its text. */
   private async redraft(): Promise<Intent> {
+    await this.lookUp();
     const { nonce, created } = this.intent;
     const now = await this.inquiry.now();
     return this.plan!.build(this.plan!.nonce ?? nonce, created > now + tolerance ? now : created);
   }
 
   private async draft(nonce: bigint): Promise<Intent> {
+    await this.lookUp();
     let draft = this.plan!.build(nonce, await this.inquiry.now());
     while (!this.shared && !this.parts.nonces.claimBytes(draft, this.reference)) {
       await this.inquiry.settings.clock.sleep(1000, this.inquiry.signal);

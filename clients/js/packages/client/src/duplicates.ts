@@ -1,5 +1,5 @@
 // Two devices with one key can make the same payment under one nonce. Only their user knows whether both are owed.
-import { PARADOX_ERROR__CLIENT__REFUSED, ParadoxError } from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, shareOf, totalOf } from '@phantom-paradox/core';
 import type { Intent, IntentId } from '@phantom-paradox/core';
 
 import type { Inquiry } from './bidstatus.js';
@@ -9,7 +9,8 @@ import type { Finding } from './proofs.js';
 import { refusalIn } from './reports.js';
 
 const areEqual = (a: Intent, b: Intent): boolean =>
-  a.kind === 'pay' && b.kind === 'pay' && a.to === b.to && a.mint === b.mint && a.amount === b.amount && a.memo === b.memo;
+  a.kind === 'pay' && b.kind === 'pay' && a.to === b.to && a.mint === b.mint && a.amount === b.amount && a.memo === b.memo &&
+  totalOf(a) === totalOf(b) && (a.shares ?? []).every(({ to, amount }) => shareOf(b, to) === amount);
 
 /**
  * Returns the id of a payment's twin, if it has one: an equal payment that uses the same nonce and was made by another

@@ -10,7 +10,7 @@ import type { Answer } from './json.js';
 import { shortHash } from './marks.js';
 import type { Marks } from './marks.js';
 import type { Nodes } from './nodes.js';
-import { pages } from './pages.js';
+import { historyPages } from './pages.js';
 import { attemptsOf } from './records.js';
 import { fetchStatus } from './status.js';
 
@@ -90,13 +90,13 @@ export class EarlierPayments {
     let firstKept = 0;
     let rows = 0;
     let hasEnded = false;
-    for await (const page of pages(nodes, `/api/wallets/${wallet}/history`, query, signal, { only, most: maxPages })) {
+    for await (const page of historyPages(nodes, wallet, query, signal, { only, most: maxPages })) {
       behind ??= page.isBehind ? behindError(page.node) : undefined;
       firstKept = Math.max(firstKept, page.has('first') ? page.number('first') : 0);
 
       const settled = page.objects('history');
       const isAccepted = (row: Answer): boolean => heightOf(row) <= accepted;
-      const counted = [...page.objects('unsettled'), ...settled].filter((row) => !isAccepted(row));
+      const counted = [...page.objects('unsettled'), ...settled].filter((row) => !isAccepted(row) && row.raw('leg') !== 'share');
       for (const row of counted.slice(0, maxRows - rows)) {
         if (await this.isMissing(row)) {
           const last = row.raw('state') === 'settled' && row.has('height') ? Math.max(height, heightOf(row)) : height;

@@ -6,6 +6,10 @@ import { PARADOX_ERROR__CLIENT__REFUSED, formatDecimal, isParadoxError } from '@
  */
 export const entryRent = { usual: 751_680n, most: 1_976_640n } as const;
 
+/** How a network gets shares and royalties. */
+export const amendAdvice = 'Its members can adopt them with `paradox network amend --network-version 5`, ' +
+  'and a testnet with `paradox testnet amend --network-version 5`';
+
 const sol = (lamports: bigint): string => `${formatDecimal(lamports, 9)} SOL`;
 
 /**
@@ -15,6 +19,11 @@ const sol = (lamports: bigint): string => `${formatDecimal(lamports, 9)} SOL`;
 export function describeMissingEntry(error: unknown): string | undefined {
   if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || error.context.code !== 'no_entry') {
     return undefined;
+  }
+  if (error.context.field === 'shares') {
+    const cause = error.context.closing ? 'is closing its entry' : 'has no entry';
+    return `A wallet that receives a share cannot be paid in this token: it ${cause} for it in the vault. ` +
+      'Ask whoever set the shares to open an entry for that wallet: paradox wallet open.';
   }
   if (error.context.closing) {
     return error.context.field === 'to'

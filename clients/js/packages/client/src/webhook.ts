@@ -3,7 +3,7 @@ import { PARADOX_ERROR__CLIENT__INVALID_WEBHOOK, ParadoxError, isParadoxError, m
 import type { IntentId, Key, Network } from '@phantom-paradox/core';
 
 import { Answer } from './json.js';
-import { checkRequest } from './request.js';
+import { checkRequest, invalid as invalidRequest } from './request.js';
 import type { RequestInput } from './request.js';
 import { lacksMint } from './unreadable.js';
 
@@ -31,8 +31,13 @@ export interface WebhookPayment {
   /** In base units, as the client reads every bigint. */
   readonly amount: bigint;
   readonly memo: string | undefined;
-  /** Reports whether it has a request's payee, mint and reference, and at least its amount. */
+  /** Reports whether it has a request's payee, mint and reference, and at least its amount. It throws for a request with shares. */
   readonly pays: (request: RequestInput) => boolean;
+}
+
+/** A share of a payment or a sale in a webhook call. `to` is the wallet that has received it. It pays no request. */
+export interface WebhookShare extends Omit<WebhookPayment, 'pays'> {
+  readonly kind: 'pay' | 'buy';
 }
 
 /** A call of a node's webhook. It is that node's word, and has no receipts. */
@@ -44,7 +49,9 @@ export interface WebhookEvent {
   readonly height: number;
   /** The payments to the wallet. What it has paid, sold or earned as fees is left out. */
   readonly payments: readonly WebhookPayment[];
-  /** The ids of further payments, in mints that the network file lacks. `paradox network update` gets those. */
+  /** The wallet's shares of payments to others, and of sales. */
+  readonly shares: readonly WebhookShare[];
+  /** The ids of further payments and shares, in mints that the network file lacks. `paradox network update` gets those. */
   readonly unreadable?: readonly IntentId[];
 }
 
@@ -119,14 +126,26 @@ async function verified(call: WebhookCall, now: number): Promise<string> {
   return new TextDecoder().decode(body);
 }
 
-function readPayment(network: Network, to: Key, a: Answer): WebhookPayment {
+function readRow(network: Network, to: Key, a: Answer): Omit<WebhookPayment, 'pays'> {
   const [amount, memo] = [a.amount('amount'), a.has('memo') ? a.text('memo') : undefined];
-  const { mint } = mintOf(network, a.key('mint'));
+  return { id: a.id('id'), from: a.key('counterparty'), to, mint: mintOf(network, a.key('mint')).mint, amount, memo };
+}
+
+function readShare(network: Network, to: Key, a: Answer): WebhookShare {
+  return { ...readRow(network, to, a), kind: a.text('kind') === 'pay' ? 'pay' : 'buy' };
+}
+
+function readPayment(network: Network, to: Key, a: Answer): WebhookPayment {
+  const row = readRow(network, to, a);
+  const { mint, amount, memo } = row;
   const pays = (input: RequestInput): boolean => {
     const r = checkRequest(network, input);
+    if (r.shares !== undefined) {
+      throw invalidRequest('it has shares, and a webhook shows only what one wallet has received. Use findPayment');
+    }
     return memo !== undefined && r.reference === memo && r.to === to && r.mint === mint && amount >= (r.amount ?? 1n);
   };
-  return { id: a.id('id'), from: a.key('counterparty'), to, mint, amount, memo, pays };
+  return { ...row, pays };
 }
 
 /** Checks the signature and the time of a call, and reads it. */
@@ -137,15 +156,18 @@ export async function readWebhook(network: Network, call: WebhookCall, now: numb
     const message = new Answer('the node', 'the webhook', JSON.parse(body));
     const type = message.text('type');
     if (!types.includes(type)) {
-      return { id, type, height: 0, payments: [] };
+      return { id, type, height: 0, payments: [], shares: [] };
     }
 
     const data = message.object('data');
-    const received = data.objects('intents').filter((i) => i.text('kind') === 'pay' && i.text('direction') === 'in');
+    const isShare = (i: Answer): boolean => i.raw('leg') === 'share';
+    const received = data.objects('intents').filter((i) => (i.text('kind') === 'pay' || isShare(i)) && i.text('direction') === 'in');
     const isUnknown = (i: Answer): boolean => lacksMint(network, i.raw('mint'));
-    const payments = received.filter((i) => !isUnknown(i)).map((i) => readPayment(network, data.key('wallet'), i));
+    const known = received.filter((i) => !isUnknown(i));
+    const payments = known.filter((i) => !isShare(i)).map((i) => readPayment(network, data.key('wallet'), i));
+    const shares = known.filter(isShare).map((i) => readShare(network, data.key('wallet'), i));
     const unreadable = received.filter(isUnknown).map((i) => i.id('id'));
-    return { id, type, height: data.number('height'), payments, ...(unreadable.length > 0 && { unreadable }) };
+    return { id, type, height: data.number('height'), payments, shares, ...(unreadable.length > 0 && { unreadable }) };
   } catch (error) {
     throw invalid(isParadoxError(error) ? error.message : 'its body is not JSON', error);
   }
