@@ -12,14 +12,14 @@ const order = { to: ben.address, mint: mint.symbol, amount: '1' };
 const request = { ...order, reference: 'order 7' };
 const unreadable = { code: core.PARADOX_ERROR__CLIENT__UNREADABLE };
 
-/** Returns a client of two nodes, of which the second knows no intent. It shows those in `later` in version 6. */
+/** Returns a client of two nodes, of which the second knows no intent. It shows those in `later` in version 8. */
 function setup () {
   const clock = fakeClock();
   const nodes = fakeNodes(['a', 'b'], clock);
   const later = new Set();
   const notices = [];
 
-  const upgrade = (_, shown) => (later.has(shown?.id) ? { ...shown, intent: { royalty: {}, v: 6 } } : shown);
+  const upgrade = (_, shown) => (later.has(shown?.id) ? { ...shown, intent: { royalty: {}, v: 8 } } : shown);
   const fetch = async (url, init) => {
     const response = await nodes.fetch(url, init);
     return url.includes('a.test') ? json(JSON.parse(await response.text(), upgrade), response.status) : response;
