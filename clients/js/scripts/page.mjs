@@ -20,6 +20,7 @@ export {
   PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
   createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, maxStandingLife, mintOf, networkHash,
   parseAmount, parseIntentText, parseKey, parseNetworkFile, periodAt, splitItem, wrappedSol,
+  dividePrice, divideSale, formatPercentage, parseRoyalty, proceedsOf, scaleShares, shareOf, sharesVersion, totalOf,
 } from '@phantom-paradox/core';
 export { refusesCluster, sendsItself } from '../packages/client/dist/clusters.js';
 export { maxProofBytes, proofSteps } from '@phantom-paradox/core/proof';
@@ -28,9 +29,9 @@ export { encode } from 'uqr';
 const types = `export type {
   AskFilter, AskPage, Bid, Lot, Notice, OutboxRecord, OutboxStore, PendingSession, Price, Session,
   Confirmed, ConfirmedPayment, Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, Refund, SentIntent, StandardWallet, VaultEntry, VaultFunds,
-  VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
+  ReceivedShare, VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
 } from '@phantom-paradox/client';
-export type { AskIntent, Intent, Mint, PayIntent, Period, Signer } from '@phantom-paradox/core';
+export type { AskIntent, Division, Intent, Mint, PayIntent, Period, Share, Shares, Signer } from '@phantom-paradox/core';
 `;
 // The licences ask that their texts go along with the code.
 const bundled = ['@noble/curves', '@noble/hashes', '@scure/base', 'uqr'];

@@ -6,12 +6,12 @@ import { build } from 'esbuild';
 // Bytes after gzip. A budget is raised with a reason in the commit, not by habit.
 const budgets = [
   ['core: verify a receipt', "export { parseNetworkFile, parseReceipt, verifyReceipt } from '@phantom-paradox/core'", 29_000],
-  ['core', "export * from '@phantom-paradox/core'", 44_500],
+  ['core', "export * from '@phantom-paradox/core'", 46_200],
   ['core/ledger', "export * from '@phantom-paradox/core/ledger'", 16_000],
-  ['core/proof', "export * from '@phantom-paradox/core/proof'", 36_500],
-  ['client', "export * from '@phantom-paradox/client'", 116_000],
+  ['core/proof', "export * from '@phantom-paradox/core/proof'", 37_300],
+  ['client', "export * from '@phantom-paradox/client'", 120_500],
   ['react', "export * from '@phantom-paradox/react'", 2_400],
-  ['gossip', "export * from '@phantom-paradox/gossip'", 149_500], // nearly all of it is libp2p
+  ['gossip', "export * from '@phantom-paradox/gossip'", 150_000], // nearly all of it is libp2p
   ['what a page does not use', "import '@phantom-paradox/core'; import '@phantom-paradox/client'; import '@phantom-paradox/react'; import '@phantom-paradox/gossip'", 100],
 ];
 

@@ -13,6 +13,7 @@ export {
   PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
   createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, maxStandingLife, mintOf, networkHash,
   parseAmount, parseIntentText, parseKey, parseNetworkFile, periodAt, splitItem, wrappedSol,
+  dividePrice, divideSale, formatPercentage, parseRoyalty, proceedsOf, scaleShares, shareOf, sharesVersion, totalOf,
 } from '../../../clients/js/packages/core/dist/index.js';
 export { refusesCluster, sendsItself } from '../../../clients/js/packages/client/dist/clusters.js';
 export { maxProofBytes, proofSteps } from '../../../clients/js/packages/core/dist/proof/index.js';
@@ -20,6 +21,6 @@ export { encode } from '../../../clients/js/node_modules/uqr/dist/index.mjs';
 export type {
   AskFilter, AskPage, Bid, Lot, Notice, OutboxRecord, OutboxStore, PendingSession, Price, Session,
   Confirmed, ConfirmedPayment, Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, Refund, SentIntent, StandardWallet, VaultEntry, VaultFunds,
-  VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
+  ReceivedShare, VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
 } from '../../../clients/js/packages/client/dist/index.js';
-export type { AskIntent, Intent, Mint, PayIntent, Period, Signer } from '../../../clients/js/packages/core/dist/index.js';
+export type { AskIntent, Division, Intent, Mint, PayIntent, Period, Share, Shares, Signer } from '../../../clients/js/packages/core/dist/index.js';

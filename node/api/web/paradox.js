@@ -3129,7 +3129,7 @@ function decodeUtf8(bytes) {
 }
 
 // packages/core/dist/networkfile.js
-var newestVersion = 4;
+var newestVersion = 5;
 var paramBounds = {
   min_intents: [1, 1e5],
   max_intents: [1, 1e5],
@@ -3163,11 +3163,13 @@ var wireFields = [
   "amount",
   "payees",
   "period",
+  "shares",
   "signer",
   "actions",
   "created",
   "expires",
   "network",
+  "royalty",
   "quantity",
   "replaces",
   "max_volume"
@@ -3180,8 +3182,10 @@ var textFields = [
   "to",
   "mint",
   "amount",
+  "shares",
   "fee",
   "item",
+  "royalty",
   "quantity",
   "ask",
   "max_volume",
@@ -3197,6 +3201,7 @@ var textFields = [
 ];
 var standingFields = ["ends", "payees", "period", "replaces"];
 var maxInteger = (1n << 63n) - 1n;
+var maxUint642 = (1n << 64n) - 1n;
 function refused(code, field2, detail) {
   return new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code, field: field2, detail });
 }
@@ -3205,13 +3210,13 @@ function malformed(field2, detail) {
 }
 var common = ["v", "sig", "from", "kind", "nonce", "created", "expires", "network"];
 var kinds = {
-  pay: { must: ["to", "mint", "amount"], may: ["signer", "fee", "memo"] },
-  ask: { must: ["mint", "amount", "item"], may: ["to", "quantity", "memo"] },
+  pay: { must: ["to", "mint", "amount"], may: ["signer", "fee", "memo", "shares"] },
+  ask: { must: ["mint", "amount", "item"], may: ["to", "quantity", "memo", "shares"] },
   buy: { must: ["mint", "amount", "ask"], may: ["signer", "fee"] },
   cancel: { must: [], may: ["signer"] },
   session: { must: ["to", "mint", "max_volume", "actions"], may: standingFields },
   revoke: { must: ["to"], may: [] },
-  issue: { must: ["to", "item"], may: [] }
+  issue: { must: ["to", "item"], may: ["royalty"] }
 };
 function isFungible(item) {
   return item !== void 0 && item !== "" && !item.includes("/");
@@ -3243,6 +3248,8 @@ function presentFields(i) {
   put("period", i.period);
   put("payees", i.payees?.length ? i.payees : void 0);
   put("replaces", i.replaces);
+  put("shares", i.shares?.length ? i.shares : void 0);
+  put("royalty", i.royalty);
   if (i.kind === "ask" && isFungible(i.item)) {
     have.add("quantity");
   }
@@ -3641,14 +3648,139 @@ function mayBeJson(bytes) {
   return !bytes.subarray(1, 3).includes(cborMap) && bytes.includes("{".charCodeAt(0));
 }
 
+// packages/core/dist/intent/periods.js
+var periods = ["minute", "hour", "day", "week", "month"];
+var maxStandingLife = 366 * 86400;
+var lengths = { minute: 60, hour: 3600, day: 86400, week: 604800 };
+function boundary(period, start, index) {
+  if (period !== "month") {
+    return start + index * lengths[period];
+  }
+  const first = new Date(start * 1e3);
+  const year = first.getUTCFullYear();
+  const month = first.getUTCMonth() + index;
+  const lastDay = Date.UTC(year, month + 1, 0);
+  return Math.min(Date.UTC(year, month, first.getUTCDate()), lastDay) / 1e3 + start % lengths.day;
+}
+function monthOf(time) {
+  const date = new Date(time * 1e3);
+  return date.getUTCFullYear() * 12 + date.getUTCMonth();
+}
+function periodAt(period, start, time) {
+  const now = Math.max(time, start);
+  const guess = period === "month" ? monthOf(now) - monthOf(start) : Math.floor((now - start) / lengths[period]);
+  const index = boundary(period, start, guess) > now ? guess - 1 : guess;
+  return { index, start: boundary(period, start, index), end: boundary(period, start, index + 1) };
+}
+
+// packages/core/dist/intent/standing.js
+var maxPayees = 8;
+var lastDate = 253402300799n;
+function sortPayees(keys) {
+  const hex3 = (key) => encodeHex(keyBytes(key));
+  return [...new Set(keys)].sort((a, b) => hex3(a) < hex3(b) ? -1 : 1);
+}
+function checkStanding({ ends: ends2, period, payees: payees2, replaces, actions: actions2 = [], nonce, expires }) {
+  if (ends2 === void 0) {
+    if (period !== void 0 || payees2 !== void 0 || replaces !== void 0) {
+      throw malformed("ends", "is missing; a session with period, payees or replaces must have it");
+    }
+    return;
+  }
+  if (ends2 < expires || ends2 > lastDate) {
+    throw malformed("ends", "must be from expires to the year 9999, in unix seconds");
+  }
+  if (period !== void 0 && !periods.includes(period)) {
+    throw malformed("period", "must be minute, hour, day, week or month");
+  }
+  if (replaces !== void 0 && (replaces < 1n || replaces > maxInteger || replaces === nonce)) {
+    throw malformed("replaces", "must be the nonce of another session");
+  }
+  if (actions2.includes("cancel")) {
+    throw malformed("actions", "has cancel, which a standing session always permits; leave it out");
+  }
+  if (payees2 === void 0) {
+    return;
+  }
+  if (actions2.includes("buy")) {
+    throw malformed("actions", "has buy, which pays any seller; a session with payees can only pay");
+  }
+  if (payees2.length < 1 || payees2.length > maxPayees) {
+    throw malformed("payees", `must be 1 to ${maxPayees} keys`);
+  }
+  if (sortPayees(payees2).join() !== payees2.join()) {
+    throw malformed("payees", "must be sorted as bytes, each once");
+  }
+}
+var dateOf = (time) => `(${new Date(Number(time) * 1e3).toISOString().slice(0, 16).replace("T", " ")} UTC)`;
+function standingLines(i, field2, line, limit) {
+  const each = i.period === void 0 ? "in all" : `each ${i.period}`;
+  const whom = i.payees === void 0 ? "anyone" : "only the payees below";
+  switch (field2) {
+    case "kind":
+      return [line, `summary: the key in "to" may spend up to ${limit} ${each} from your wallet without asking you again, and can pay ${whom}`];
+    case "max_volume":
+      return [`${line} ${each}, fees included`, ...(i.payees ?? ["anyone"]).map((payee) => `payee: ${payee}`)];
+    case "period":
+    case "payees":
+      return [];
+    case "ends":
+      return [`${line} ${dateOf(i.ends)}, or when you revoke the key`];
+    case "replaces":
+      return [`${line}, your earlier terms for this key; what it has spent still counts`];
+    case "created":
+      return [`${line} ${dateOf(i.created)}`];
+    case "expires":
+      return [`${line} ${dateOf(i.expires)}, the deadline to submit this approval`];
+    default:
+      return [line];
+  }
+}
+
+// packages/core/dist/intent/shares.js
+var maxShares = 3;
+var maxRoyalty = 2500n;
+var sharesVersion = 5;
+var sharesRule = "must be a list of 1 to 3 shares, sorted by their keys as bytes, each key once";
+var isSplit = ({ shares: shares2, royalty }) => (shares2?.length ?? 0) > 0 || (royalty ?? 0n) !== 0n;
+var sumOf = (shares2 = []) => shares2.reduce((sum, { amount }) => sum + amount, 0n);
+var totalOf = ({ kind, amount = 0n, shares: shares2 }) => kind === "ask" ? amount : amount + sumOf(shares2);
+var proceedsOf = (intent) => totalOf(intent) - sumOf(intent.shares);
+var shareOf = ({ shares: shares2 }, wallet2) => shares2?.find(({ to }) => to === wallet2)?.amount ?? 0n;
+var issuerOf = (item) => /^([^/]*)\//.exec(item ?? "")?.[1];
+function checkSplit({ kind, to, shares: shares2 = [], royalty = 0n }) {
+  if (royalty < 0n || royalty > maxRoyalty) {
+    throw malformed("royalty", `must be 1 to ${maxRoyalty} hundredths of a percent`);
+  }
+  const keys = shares2.map((share) => share.to);
+  if (keys.length > maxShares || sortPayees(keys).join() !== keys.join()) {
+    throw malformed("shares", sharesRule);
+  }
+  if (kind === "pay" && keys.includes(to)) {
+    throw malformed("shares", "names the wallet in to, whose whole part must be in amount");
+  }
+}
+function checkShareAmounts(i) {
+  if (i.shares?.some(({ amount }) => amount < 1n)) {
+    throw refused("bad_amount", "shares", "has a share of 0");
+  }
+  if (totalOf(i) > maxInteger) {
+    throw refused("bad_amount", "shares", "must be at most 2^63-1 base units together with the amount");
+  }
+  if (i.kind === "ask" && proceedsOf(i) < 1n) {
+    throw refused("bad_amount", "shares", "must add up to less than the price");
+  }
+}
+
 // packages/core/dist/intent/fee.js
 var highestRate = (founders) => founders > 100n ? founders : 100n;
 var feeAt = (bps, amount) => amount * bps / 10000n;
 var feeOf = (network, amount) => feeAt(network.feeBps, amount);
 var ratesOf = (network) => network.rates ?? [{ bps: network.feeBps }];
 var highestFeeOf = (network, amount) => feeAt(highestRate(ratesOf(network)[0].bps), amount);
-function fittingRates(network, { amount = 0n, fee = 0n, expires }) {
-  return ratesOf(network).filter(({ bps }) => feeAt(bps, amount) === fee).map(({ bps, ends: ends2 = expires }) => ({ bps, valid: ends2 >= expires })).sort((a, b) => Number(b.valid) - Number(a.valid));
+function fittingRates(network, intent) {
+  const { fee = 0n, expires } = intent;
+  return ratesOf(network).filter(({ bps }) => feeAt(bps, totalOf(intent)) === fee).map(({ bps, ends: ends2 = expires }) => ({ bps, valid: ends2 >= expires })).sort((a, b) => Number(b.valid) - Number(a.valid));
 }
 function withFee(intent, fee) {
   const changed = { ...intent };
@@ -3657,7 +3789,7 @@ function withFee(intent, fee) {
 }
 function checkFee(network, i) {
   const [rate] = fittingRates(network, i);
-  const due = feeOf(network, i.amount);
+  const due = feeOf(network, totalOf(i));
   if (rate === void 0) {
     throw refused("bad_fee", "fee", due === 0n ? "none is due; leave it out" : `must be exactly ${due}`);
   }
@@ -3765,8 +3897,8 @@ function readFile(s) {
     }
   }
   const version = s.integer("version", 1, Number.MAX_SAFE_INTEGER);
-  if (version !== 2 && version !== 3 && version !== newestVersion) {
-    throw invalid("version", `is ${version}`, "this release reads versions 2 to 4; use the release that made the file");
+  if (version !== 2 && version !== 3 && version !== 4 && version !== newestVersion) {
+    throw invalid("version", `is ${version}`, "this release reads versions 2 to 5; use the release that made the file");
   }
   const file = {
     version,
@@ -4014,95 +4146,6 @@ function networkOf(file) {
   };
 }
 
-// packages/core/dist/intent/periods.js
-var periods = ["minute", "hour", "day", "week", "month"];
-var maxStandingLife = 366 * 86400;
-var lengths = { minute: 60, hour: 3600, day: 86400, week: 604800 };
-function boundary(period, start, index) {
-  if (period !== "month") {
-    return start + index * lengths[period];
-  }
-  const first = new Date(start * 1e3);
-  const year = first.getUTCFullYear();
-  const month = first.getUTCMonth() + index;
-  const lastDay = Date.UTC(year, month + 1, 0);
-  return Math.min(Date.UTC(year, month, first.getUTCDate()), lastDay) / 1e3 + start % lengths.day;
-}
-function monthOf(time) {
-  const date = new Date(time * 1e3);
-  return date.getUTCFullYear() * 12 + date.getUTCMonth();
-}
-function periodAt(period, start, time) {
-  const now = Math.max(time, start);
-  const guess = period === "month" ? monthOf(now) - monthOf(start) : Math.floor((now - start) / lengths[period]);
-  const index = boundary(period, start, guess) > now ? guess - 1 : guess;
-  return { index, start: boundary(period, start, index), end: boundary(period, start, index + 1) };
-}
-
-// packages/core/dist/intent/standing.js
-var maxPayees = 8;
-var lastDate = 253402300799n;
-function sortPayees(keys) {
-  const hex3 = (key) => encodeHex(keyBytes(key));
-  return [...new Set(keys)].sort((a, b) => hex3(a) < hex3(b) ? -1 : 1);
-}
-function checkStanding({ ends: ends2, period, payees: payees2, replaces, actions: actions2 = [], nonce, expires }) {
-  if (ends2 === void 0) {
-    if (period !== void 0 || payees2 !== void 0 || replaces !== void 0) {
-      throw malformed("ends", "is missing; a session with period, payees or replaces must have it");
-    }
-    return;
-  }
-  if (ends2 < expires || ends2 > lastDate) {
-    throw malformed("ends", "must be from expires to the year 9999, in unix seconds");
-  }
-  if (period !== void 0 && !periods.includes(period)) {
-    throw malformed("period", "must be minute, hour, day, week or month");
-  }
-  if (replaces !== void 0 && (replaces < 1n || replaces > maxInteger || replaces === nonce)) {
-    throw malformed("replaces", "must be the nonce of another session");
-  }
-  if (actions2.includes("cancel")) {
-    throw malformed("actions", "has cancel, which a standing session always permits; leave it out");
-  }
-  if (payees2 === void 0) {
-    return;
-  }
-  if (actions2.includes("buy")) {
-    throw malformed("actions", "has buy, which pays any seller; a session with payees can only pay");
-  }
-  if (payees2.length < 1 || payees2.length > maxPayees) {
-    throw malformed("payees", `must be 1 to ${maxPayees} keys`);
-  }
-  if (sortPayees(payees2).join() !== payees2.join()) {
-    throw malformed("payees", "must be sorted as bytes, each once");
-  }
-}
-var dateOf = (time) => `(${new Date(Number(time) * 1e3).toISOString().slice(0, 16).replace("T", " ")} UTC)`;
-function standingLines(i, field2, line, limit) {
-  const each = i.period === void 0 ? "in all" : `each ${i.period}`;
-  const whom = i.payees === void 0 ? "anyone" : "only the payees below";
-  switch (field2) {
-    case "kind":
-      return [line, `summary: the key in "to" may spend up to ${limit} ${each} from your wallet without asking you again, and can pay ${whom}`];
-    case "max_volume":
-      return [`${line} ${each}, fees included`, ...(i.payees ?? ["anyone"]).map((payee) => `payee: ${payee}`)];
-    case "period":
-    case "payees":
-      return [];
-    case "ends":
-      return [`${line} ${dateOf(i.ends)}, or when you revoke the key`];
-    case "replaces":
-      return [`${line}, your earlier terms for this key; what it has spent still counts`];
-    case "created":
-      return [`${line} ${dateOf(i.created)}`];
-    case "expires":
-      return [`${line} ${dateOf(i.expires)}, the deadline to submit this approval`];
-    default:
-      return [line];
-  }
-}
-
 // packages/core/dist/intent/check.js
 var actionNames = ["buy", "cancel", "pay"];
 function isAction(text3) {
@@ -4146,8 +4189,10 @@ function checkShape(i) {
     throw malformed("expires", "must be after created, at most 2^63-1");
   }
   checkStanding(i);
+  checkSplit(i);
   checkMemo(i.memo);
 }
+var isShare = (share) => isKey(share?.to) && typeof share?.amount === "bigint";
 function checkTypes(i) {
   const keys = [["network", i.network], ["from", i.from], ["signer", i.signer], ["to", i.to], ["mint", i.mint]];
   for (const [field2, value] of keys) {
@@ -4158,6 +4203,9 @@ function checkTypes(i) {
   if (i.payees !== void 0 && !(Array.isArray(i.payees) && i.payees.every(isKey))) {
     throw malformed("payees", "must be a list of keys");
   }
+  if (i.shares !== void 0 && !(Array.isArray(i.shares) && i.shares.every(isShare))) {
+    throw malformed("shares", "must be a list of objects with a key in to and a bigint in amount");
+  }
   const numbers2 = [
     ["amount", i.amount ?? 0n],
     ["fee", i.fee ?? 0n],
@@ -4167,7 +4215,8 @@ function checkTypes(i) {
     ["created", i.created],
     ["expires", i.expires],
     ["ends", i.ends ?? 0n],
-    ["replaces", i.replaces ?? 0n]
+    ["replaces", i.replaces ?? 0n],
+    ["royalty", i.royalty ?? 0n]
   ];
   for (const [field2, value] of numbers2) {
     if (typeof value !== "bigint") {
@@ -4254,6 +4303,9 @@ function check(network, i, checksRate) {
   if ((i.kind === "pay" || i.kind === "ask") && i.to === i.from) {
     throw refused("self_trade", "to", "is the wallet itself");
   }
+  if (i.shares?.some(({ to }) => to === i.from)) {
+    throw refused("self_trade", "shares", "names the wallet itself");
+  }
   checkAmounts(network, i, checksRate);
   if (i.kind === "issue" && splitItem(i.item).issuer !== i.from) {
     throw refused("not_the_owner", "item", "must begin with from: an issuer creates items in its own namespace only");
@@ -4267,12 +4319,13 @@ function checkAmounts(network, i, checksRate) {
       throw refused("bad_amount", field2, "must be 1 to 2^63-1 base units");
     }
   }
+  checkShareAmounts(i);
   if (i.kind !== "pay" && i.kind !== "buy") {
     return;
   }
   if (checksRate) {
     checkFee(network, i);
-  } else if ((i.fee ?? 0n) < 0n || (i.fee ?? 0n) > i.amount) {
+  } else if ((i.fee ?? 0n) < 0n || (i.fee ?? 0n) > totalOf(i)) {
     throw refused("bad_fee", "fee", "must be at most the amount");
   }
 }
@@ -4287,6 +4340,8 @@ function formatDecimal(base, decimals) {
   const rest = (base % scale).toString().padStart(decimals, "0").replace(/0+$/, "");
   return rest === "" ? `${base / scale}` : `${base / scale}.${rest}`;
 }
+var formatPercentage = (rate) => `${formatDecimal(rate, 2)}%`;
+var formatRoyalty = (rate) => `${rate} (${formatPercentage(rate)})`;
 function intentText(network, intent) {
   const i = intent;
   checkShape(i);
@@ -4295,12 +4350,32 @@ function intentText(network, intent) {
   const lines = [firstLine];
   const limit = i.ends === void 0 ? void 0 : `${formatDecimal(i.maxVolume ?? 0n, mint.decimals)} ${mint.symbol}`;
   for (const field2 of textFields) {
-    if (have.has(field2)) {
+    if (field2 === "shares") {
+      lines.push(...shareLines(i, mint));
+    } else if (have.has(field2)) {
       const line = `${field2}: ${valueOf(network, i, field2, mint, unit)}`;
       lines.push(...limit === void 0 ? [line] : standingLines(i, field2, line, limit));
     }
+    if (field2 === "kind" && isSplit(i)) {
+      lines.push(`summary: ${splitSummary(i, mint)}`);
+    }
   }
   return lines.join("\n");
+}
+function splitSummary(i, mint) {
+  const money2 = (base) => `${formatDecimal(base, mint.decimals)} ${mint.symbol}`;
+  const clamp = (base) => base < 0n ? 0n : base > maxUint642 ? maxUint642 : base;
+  if (i.kind === "pay") {
+    return `you pay ${money2(clamp(totalOf(i) + (i.fee ?? 0n)))} in all: the amount, each share and any fee below`;
+  }
+  if (i.kind === "ask") {
+    const part = `${money2(clamp(proceedsOf(i)))} of the price of ${money2(totalOf(i))}`;
+    return `you receive ${part}, and the rest goes to the wallets below`;
+  }
+  return `whoever resells this item pays you ${formatPercentage(i.royalty)} of the price, and nobody can change that`;
+}
+function shareLines({ shares: shares2 = [], item }, mint) {
+  return shares2.map(({ to, amount }) => `${to === issuerOf(item) ? "royalty" : "share"}: ${formatAmount(amount, mint)} to ${to}`);
 }
 function valueOf(network, i, field2, mint, unit) {
   switch (field2) {
@@ -4311,6 +4386,8 @@ function valueOf(network, i, field2, mint, unit) {
       return formatAmount(i[field2] ?? 0n, mint);
     case "max_volume":
       return formatAmount(i.maxVolume ?? 0n, mint);
+    case "royalty":
+      return formatRoyalty(i.royalty);
     case "quantity":
       return formatAmount(i.quantity ?? 0n, unit);
     case "actions":
@@ -4337,10 +4414,16 @@ function parseIntentText(network, text3) {
   }
   const found = /* @__PURE__ */ new Map();
   const payees2 = [];
+  const shares2 = [];
   for (let k = 1; k < lines.length; k++) {
     const [, name = "", value = ""] = /^([a-z_]+): (.+)$/.exec(lines[k]) ?? [];
     if (name === "payee") {
       payees2.push(...value === "anyone" ? [] : [value]);
+      continue;
+    }
+    const [, amount, to] = /^(?:share|royalty): ([0-9]{1,20}) \(.+\) to (\w+)$/.exec(lines[k]) ?? [];
+    if (amount !== void 0) {
+      shares2.push({ to, amount: BigInt(amount) });
       continue;
     }
     if (name !== "summary" && !textFields.includes(name) || found.has(name)) {
@@ -4348,7 +4431,7 @@ function parseIntentText(network, text3) {
     }
     found.set(name, value);
   }
-  const intent = fromLines(found, payees2);
+  const intent = fromLines(found, payees2, shares2);
   const again = intentText(network, intent).split("\n");
   const at = Array.from({ length: Math.max(lines.length, again.length) }, (_, k) => k).find((k) => lines[k] !== again[k]);
   if (at !== void 0) {
@@ -4356,7 +4439,7 @@ function parseIntentText(network, text3) {
   }
   return intent;
 }
-function fromLines(found, payees2) {
+function fromLines(found, payees2, shares2) {
   const number = (name) => {
     const digits = /^(0|[1-9][0-9]{0,19})(?:[ ,]|$)/.exec(found.get(name) ?? "")?.[1];
     return digits === void 0 ? void 0 : BigInt(digits);
@@ -4369,8 +4452,10 @@ function fromLines(found, payees2) {
     to: found.get("to"),
     mint: found.get("mint"),
     amount: number("amount"),
+    shares: shares2.length === 0 ? void 0 : shares2,
     fee: number("fee"),
     item: found.get("item"),
+    royalty: number("royalty"),
     quantity: number("quantity"),
     ask: found.get("ask"),
     maxVolume: number("max_volume"),
@@ -4390,7 +4475,7 @@ function compact(fields) {
   return Object.fromEntries(Object.entries(fields).filter(([, v]) => v !== void 0));
 }
 
-// packages/core/dist/intent/create.js
+// packages/core/dist/intent/amounts.js
 function mintOf(network, text3) {
   const mint = findMint(network, text3);
   if (mint === void 0) {
@@ -4422,6 +4507,87 @@ function parseAmount(amount, mint) {
   }
   return base;
 }
+
+// packages/core/dist/intent/divide.js
+function parsePercentage(field2, text3) {
+  const [, whole2, fraction = ""] = /^([0-9]{1,3})(?:\.([0-9]{1,2}))?%$/.exec(text3) ?? [];
+  const rate = whole2 === void 0 ? void 0 : BigInt(whole2 + fraction.padEnd(2, "0"));
+  if (rate === void 0 || rate > 10000n) {
+    const shown = JSON.stringify(String(text3).slice(0, 40));
+    throw refused("bad_amount", field2, `${shown} is not a percentage up to 100 with at most two decimals, like "2.5%"`);
+  }
+  return rate;
+}
+function parseRoyalty(royalty) {
+  const rate = typeof royalty === "bigint" ? royalty : parsePercentage("royalty", royalty ?? "0%");
+  if (rate < 0n || rate > maxRoyalty) {
+    throw malformed("royalty", `must be between 0% and ${formatDecimal(maxRoyalty, 2)}%`);
+  }
+  return rate;
+}
+function pairsOf(shares2) {
+  const isRecord = Object.prototype.toString.call(shares2) === "[object Object]";
+  const pairs = isRecord ? Object.entries(shares2) : shares2;
+  if (!Array.isArray(pairs) || !pairs.every((pair) => Array.isArray(pair) && pair.length === 2)) {
+    throw malformed("shares", "must map each wallet to its part of the price, as in { [platform]: '10%' }");
+  }
+  return pairs;
+}
+function parsePart(part, price, mint) {
+  if (String(part).includes("%")) {
+    return feeAt(parsePercentage("shares", String(part)), price);
+  }
+  return /^0+(\.0+)?$/.test(String(part)) ? 0n : parseAmount(part, mint);
+}
+function readParts(network, input) {
+  const mint = mintOf(network, input.mint);
+  const price = parseAmount(input.amount, mint);
+  const parts = /* @__PURE__ */ new Map();
+  for (const [wallet2, part] of pairsOf(input.shares ?? [])) {
+    const [key, amount] = [parseKey(wallet2), parsePart(part, price, mint)];
+    if (amount > 0n) {
+      parts.set(key, (parts.get(key) ?? 0n) + amount);
+    }
+  }
+  return { price, parts };
+}
+function divide(price, parts, payee) {
+  const others = [...parts.keys()].filter((key) => key !== payee);
+  if (others.length > maxShares) {
+    throw malformed("shares", `names ${others.length} wallets, counting any royalty, and ${maxShares} are the most`);
+  }
+  const shares2 = sortPayees(others).map((to) => ({ to, amount: parts.get(to) }));
+  const rest = price - sumOf(shares2);
+  if (rest < (parts.get(payee) ?? 1n)) {
+    throw refused("bad_amount", "shares", rest === 0n ? "leave nothing of the price" : "add up to more than the price");
+  }
+  return { price, rest, shares: shares2 };
+}
+function dividePrice(network, payment) {
+  const { price, parts } = readParts(network, payment);
+  if (payment.from !== payment.to && parts.has(payment.from)) {
+    throw refused("self_trade", "shares", "names the wallet that pays");
+  }
+  return divide(price, parts, parseKey(payment.to));
+}
+function divideSale(network, sale) {
+  const { price, parts } = readParts(network, sale);
+  const [seller, issuer] = [parseKey(sale.from), issuerOf(sale.item)];
+  if (issuer === void 0 || issuer === seller) {
+    return divide(price, parts, seller);
+  }
+  if (parts.has(issuer)) {
+    const detail = "names the item's issuer, whose share must be exactly the royalty. Pay a commission to a second wallet";
+    throw refused("ask_mismatch", "shares", detail);
+  }
+  const royalty = feeAt(parseRoyalty(sale.royalty), price);
+  return divide(price, royalty > 0n ? parts.set(parseKey(issuer), royalty) : parts, seller);
+}
+function scaleShares(shares2, oldPrice, price) {
+  return Object.fromEntries(shares2.map(({ to, amount }) => [to, amount * price / oldPrice]));
+}
+
+// packages/core/dist/intent/create.js
 var shortLife = 30 * 60;
 var askLife = 24 * 3600;
 var sessionLife = 7 * 24 * 3600;
@@ -4454,14 +4620,15 @@ function signerField(from, signer) {
 }
 function createPayIntent(network, input) {
   const mint = mintOf(network, input.mint);
-  const amount = parseAmount(input.amount, mint);
+  const { price, rest, shares: shares2 } = dividePrice(network, input);
   return finish(network, input, {
     kind: "pay",
     signer: signerField(input.from, input.signer),
     to: parseKey(input.to),
     mint: mint.mint,
-    amount,
-    fee: feeField(network, amount),
+    amount: rest,
+    shares: shares2.length > 0 ? shares2 : void 0,
+    fee: feeField(network, price),
     memo: input.memo
   });
 }
@@ -4471,12 +4638,15 @@ function itemOf(issuer, name) {
 function createAskIntent(network, input) {
   const mint = mintOf(network, input.mint);
   const goods = input.quantity === void 0 ? void 0 : mintOf(network, input.item);
+  const item = goods === void 0 ? itemOf(input.from, input.item) : goods.mint;
+  const { price, shares: shares2 } = divideSale(network, { ...input, item });
   return finish(network, input, {
     kind: "ask",
     to: input.to === void 0 ? void 0 : parseKey(input.to),
     mint: mint.mint,
-    amount: parseAmount(input.amount, mint),
-    item: goods === void 0 ? itemOf(input.from, input.item) : goods.mint,
+    amount: price,
+    shares: shares2.length > 0 ? shares2 : void 0,
+    item,
     quantity: goods === void 0 ? void 0 : parseAmount(input.quantity, goods),
     memo: input.memo
   });
@@ -4535,7 +4705,12 @@ function createRevokeIntent(network, input) {
   return finish(network, input, { kind: "revoke", to: parseKey(input.key) });
 }
 function createIssueIntent(network, input) {
-  return finish(network, input, { kind: "issue", to: parseKey(input.to ?? input.from), item: itemOf(input.from, input.item) });
+  return finish(network, input, {
+    kind: "issue",
+    to: parseKey(input.to ?? input.from),
+    item: itemOf(input.from, input.item),
+    royalty: parseRoyalty(input.royalty) || void 0
+  });
 }
 
 // packages/core/dist/intent/form.js
@@ -4543,15 +4718,16 @@ var preamble = Uint8Array.from([255, ...Array.from("solana offchain", (c) => c.c
 function messageToSign(key, text3, form) {
   return form === "offchain" ? concatBytes(preamble, keyBytes(key), text3) : text3;
 }
-var newestIntentVersion = 5;
-function versionOf({ form, ends: ends2 }) {
-  const [plain, offchain] = ends2 === void 0 ? [1, 3] : [4, 5];
-  return form === "offchain" ? offchain : plain;
+var newestIntentVersion = 7;
+function versionOf(intent) {
+  const unsplit = intent.ends === void 0 ? [1, 3] : [4, 5];
+  const [plain, offchain] = isSplit(intent) ? [6, 7] : unsplit;
+  return intent.form === "offchain" ? offchain : plain;
 }
 
 // packages/core/dist/intent/draft.js
-var numberFields = { amount: "amount", quantity: "quantity", max_volume: "maxVolume", fee: "fee", nonce: "nonce", replaces: "replaces" };
-var numberCodes = { amount: "bad_amount", quantity: "bad_amount", max_volume: "bad_amount", fee: "bad_fee", nonce: "bad_encoding" };
+var numberFields = { amount: "amount", quantity: "quantity", max_volume: "maxVolume", fee: "fee", nonce: "nonce", replaces: "replaces", royalty: "royalty" };
+var numberCodes = { amount: "bad_amount", shares: "bad_amount", quantity: "bad_amount", max_volume: "bad_amount", fee: "bad_fee", nonce: "bad_encoding" };
 var Draft = class {
   have = /* @__PURE__ */ new Set();
   network = "";
@@ -4561,8 +4737,10 @@ var Draft = class {
   to;
   mint;
   amount;
+  shares;
   fee;
   item;
+  royalty;
   quantity;
   ask;
   maxVolume;
@@ -4583,20 +4761,27 @@ var Draft = class {
   v;
   /** Reads the wire version, which determines the bytes that the signature covers. */
   version(text3) {
-    if (!["1", "3", "4", "5"].includes(text3)) {
-      throw malformed("v", "must be the number 1, 3, 4 or 5");
+    if (!["1", "3", "4", "5", "6", "7"].includes(text3)) {
+      throw malformed("v", "must be the number 1, or 3 to 7");
     }
     this.v = Number(text3);
-    if (text3 === "3" || text3 === "5") {
+    if (text3 === "3" || text3 === "5" || text3 === "7") {
       this.form = "offchain";
     }
   }
   /** Takes a number; undefined stands for one that is negative or too large for any field. */
   number(field2, value) {
+    this[numberFields[field2]] = this.held(field2, value);
+  }
+  /** Returns a share. Its amount is given as to `number`. */
+  share(to, amount) {
+    return { to, amount: this.held("shares", amount) };
+  }
+  held(field2, value) {
     if (value === void 0) {
       this.late ??= refused(numberCodes[field2] ?? "bad_encoding", field2, "must be 1 to 2^63-1");
     }
-    this[numberFields[field2]] = value ?? 1n;
+    return value ?? 1n;
   }
   /** Checks what was read as a whole. */
   finish() {
@@ -4607,13 +4792,13 @@ var Draft = class {
     if (this.have.has("actions") && this.actions?.length === 0) {
       throw malformed("actions", "is empty; a session may do at least one of buy, cancel, pay");
     }
-    const empty = standingFields.find((field2) => this.have.has(field2) && !presentFields(this).has(field2));
+    const empty = [...standingFields, "shares", "royalty"].find((field2) => this.have.has(field2) && !presentFields(this).has(field2));
     if (empty !== void 0) {
       throw malformed(empty, "is empty or zero; leave it out");
     }
     checkShape(this);
     if (this.v !== void 0 && this.v !== versionOf(this)) {
-      throw malformed("v", "must be 4 or 5 in a session with ends, and otherwise 1 or 3");
+      throw malformed("v", "must be 4 or 5 in a session with ends, 6 or 7 with shares or a royalty, and otherwise 1 or 3");
     }
     if (this.late !== void 0) {
       throw this.late;
@@ -4654,6 +4839,8 @@ function wireValue(i, field2, signed) {
       return keyBytes(i[field2]);
     case "payees":
       return i.payees.map(keyBytes);
+    case "shares":
+      return i.shares.map(({ to, amount }) => [keyBytes(to), amount]);
     case "max_volume":
       return i.maxVolume ?? 0n;
     case "amount":
@@ -4760,6 +4947,9 @@ function readField(reader, draft, field2) {
     case "payees":
       draft.payees = payees(reader);
       return;
+    case "shares":
+      draft.shares = shares(reader, draft);
+      return;
     case "kind":
       draft.kind = text(reader, 7);
       return;
@@ -4810,6 +5000,18 @@ function payees(reader) {
   }
   return Array.from({ length: Number(n) }, () => keyFromBytes(fixed(reader, 32)));
 }
+function shares(reader, draft) {
+  const n = reader.expect(cborMajor.list, "a list");
+  if (n > maxShares) {
+    throw new CborFault(sharesRule);
+  }
+  return Array.from({ length: Number(n) }, () => {
+    if (reader.expect(cborMajor.list, "a list") !== 2n) {
+      throw new CborFault("must have lists of a key and an amount");
+    }
+    return draft.share(keyFromBytes(fixed(reader, 32)), integer(reader));
+  });
+}
 function actions(reader) {
   const n = reader.expect(cborMajor.list, "a list");
   if (n > 3n) {
@@ -4820,7 +5022,6 @@ function actions(reader) {
 
 // packages/core/dist/intent/json.js
 var maxIntentJsonBytes = 8 << 10;
-var maxUint642 = (1n << 64n) - 1n;
 function intentFromJson(network, text3) {
   if (utf8Bytes(text3).length > maxIntentJsonBytes) {
     throw refused("too_large", "", "the JSON of an intent has at most 8192 bytes");
@@ -4872,6 +5073,9 @@ function readField2(draft, field2, value) {
         throw malformed(field2, "must be a list of keys");
       }
       draft.payees = value;
+      return void 0;
+    case "shares":
+      draft.shares = readShares(draft, value);
       return void 0;
     case "actions":
       draft.actions = readActions(value);
@@ -4949,6 +5153,19 @@ function seconds2(field2, value) {
     throw malformed(field2, "must be 1 to 2^63-1, in unix seconds");
   }
   return n;
+}
+function readShares(draft, value) {
+  if (!Array.isArray(value) || value.length > maxShares) {
+    throw malformed("shares", sharesRule);
+  }
+  return value.map((share) => {
+    const members = share instanceof JsonObject ? share.members : [];
+    const [to, amount] = ["to", "amount"].map((wanted) => members.find(([name]) => name === wanted)?.[1]);
+    if (members.length !== 2 || !isKey(to) || typeof amount !== "string") {
+      throw malformed("shares", "must have objects with exactly a key in to and a decimal string in amount");
+    }
+    return draft.share(to, decimal("shares", amount));
+  });
 }
 function readActions(value) {
   if (!Array.isArray(value)) {
@@ -6624,13 +6841,17 @@ function readIncomplete(a) {
   const missing = a.objects("missing").map((gap) => ({ first: gap.number("first"), last: gap.number("last") }));
   return { ...a.has("first") && { first: a.number("first") }, ...missing.length > 0 && { missing }, ...archives.length > 0 && { archives } };
 }
-function incompleteError(node, { first = 0, archives = [] }, doubt) {
+function incompleteError(node, { first = 0, archives = [] }, doubt2) {
   const where = archives.length > 0 ? ` Peers that claim to be archives (unverified): ${archives.slice(0, 3).join(" ")}` : "";
-  return new ParadoxError(PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, { node, first, archives, detail: doubt + where });
+  return new ParadoxError(PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, { node, first, archives, detail: doubt2 + where });
 }
 
 // packages/client/dist/pages.js
 var mostPages = 50;
+function historyPages(nodes, wallet2, filter, signal, reading3) {
+  const query = new URLSearchParams([...filter, ["v", `${newestIntentVersion}`]]);
+  return pages(nodes, `/api/wallets/${wallet2}/history`, query, signal, reading3);
+}
 async function* pages(nodes, path2, query, signal, { most = mostPages, first = "", only = "", passed } = {}) {
   query.set("limit", "200");
   for (let k = 0; k < most; k++) {
@@ -7003,16 +7224,13 @@ async function* findPayments(settings, nodes, filter, signal, lookUp) {
 async function* searchPayments(settings, nodes, filter, unsettled, signal, lookUp) {
   const least = lookUp?.least ?? 1n;
   const mint = filter.mint === void 0 ? void 0 : mintOf(settings.network, filter.mint).mint;
-  const query = new URLSearchParams({ kind: "pay", direction: "in", ...filter.memo !== void 0 && { memo: filter.memo } });
-  if (filter.since !== void 0) {
-    query.set("since", `${Math.max(1, Math.floor(filter.since.getTime() / 1e3))}`);
-  }
-  const doubt = "they may have further payments: ask an archive, or search with `since`.";
+  const query = queryOf(filter, { kind: "pay" });
+  const doubt2 = "they may have further payments: ask an archive, or search with `since`.";
   const yielded = /* @__PURE__ */ new Set();
   const isOfOtherMint = (h) => mint !== void 0 && filter.memo === void 0 && lacksMint(settings.network, h.raw("mint"));
-  const wanted = (h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in" && (filter.memo === void 0 || h.textOr("memo", "") === filter.memo) && !(h.has("amount") && h.amount("amount") < least) && !isOfOtherMint(h);
+  const wanted = (h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in" && (filter.memo === void 0 || h.textOr("memo", "") === filter.memo) && h.raw("leg") !== "share" && !(h.has("amount") && h.amount("amount") < least) && !isOfOtherMint(h);
   const deniesOne = () => filter.memo !== void 0 && yielded.size === 0;
-  const search2 = { wallet: filter.to, query, unsettled, wanted, doubt, isLookUp: lookUp !== void 0, deniesOne };
+  const search2 = { wallet: filter.to, query, unsettled, wanted, doubt: doubt2, isLookUp: lookUp !== void 0, deniesOne };
   for await (const status of searchHistory(settings, nodes, search2, signal)) {
     const { id, intent, confirmed } = status;
     if (intent?.kind !== "pay" || intent.to !== filter.to || intent.amount < least) {
@@ -7021,8 +7239,7 @@ async function* searchPayments(settings, nodes, filter, unsettled, signal, lookU
     if ((filter.memo ?? intent.memo) !== intent.memo || (mint ?? intent.mint) !== intent.mint) {
       continue;
     }
-    const header2 = "accepted" in status ? status.accepted.header : void 0;
-    if (yielded.has(id) || header2 && header2.time < Number(query.get("since")) && (await nodes.committees(signal)).hasEnded(header2.epoch)) {
+    if (yielded.has(id) || "accepted" in status && await isBackdated(nodes, status.accepted, query, signal)) {
       continue;
     }
     if ("accepted" in status) {
@@ -7032,6 +7249,16 @@ async function* searchPayments(settings, nodes, filter, unsettled, signal, lookU
       yield { id, from: intent.from, intent, state: "confirmed", confirmed };
     }
   }
+}
+function queryOf({ memo, since }, narrowed) {
+  const query = new URLSearchParams({ ...narrowed, direction: "in", ...memo !== void 0 && { memo } });
+  if (since !== void 0) {
+    query.set("since", `${Math.max(1, Math.floor(since.getTime() / 1e3))}`);
+  }
+  return query;
+}
+async function isBackdated(nodes, { header: header2 }, query, signal) {
+  return header2.time < Number(query.get("since")) && (await nodes.committees(signal)).hasEnded(header2.epoch);
 }
 async function* searchHistory(settings, nodes, search2, signal) {
   const read = (reading3) => readHistory(settings, nodes, search2, reading3, signal);
@@ -7044,16 +7271,15 @@ async function* searchHistory(settings, nodes, search2, signal) {
     const marked = yield* read({ only });
     doubts = search2.isLookUp || marked.incomplete ? doubts : marked;
   }
-  const doubt = (search2.isLookUp || search2.deniesOne?.() ? doubts.behind : void 0) ?? doubts.unreadable ?? doubts.incomplete;
-  if (doubt !== void 0) {
-    throw doubt;
+  const doubt2 = (search2.isLookUp || search2.deniesOne?.() ? doubts.behind : void 0) ?? doubts.unreadable ?? doubts.incomplete;
+  if (doubt2 !== void 0) {
+    throw doubt2;
   }
 }
 async function* readHistory(settings, nodes, search2, reading3, signal) {
   const cursors = /* @__PURE__ */ new Set();
   const doubts = {};
-  const query = new URLSearchParams(search2.query);
-  for await (const page of pages(nodes, `/api/wallets/${search2.wallet}/history`, query, signal, { ...reading3, most: Infinity })) {
+  for await (const page of historyPages(nodes, search2.wallet, search2.query, signal, { ...reading3, most: Infinity })) {
     const next = page.textOr("next", "");
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
       throw page.wrong("the pages of the history do not end");
@@ -7112,6 +7338,33 @@ function checkTime(name, given) {
   }
   return time;
 }
+function checkShares(network, { to, mint, amount, shares: shares2 }) {
+  if (amount === void 0) {
+    if (Object.keys(shares2 ?? {}).length > 0) {
+      throw invalid3("shares need an amount, since they come out of it");
+    }
+    return {};
+  }
+  const { decimals } = mintOf(network, mint);
+  const parts = dividePrice(network, { to, mint, amount, shares: shares2 }).shares;
+  const pairs = parts.map((share) => [share.to, formatDecimal(share.amount, decimals)]);
+  return pairs.length > 0 ? { shares: Object.fromEntries(pairs) } : {};
+}
+var formatShares = (shares2 = {}) => Object.entries(shares2).map(([to, amount]) => `share=${to}:${amount}&`).join("");
+function parseShares(network, request, values) {
+  const pairs = values.map((value) => {
+    const [, to, amount] = /^(\w+):([0-9.]+)$/.exec(value) ?? [];
+    if (to === void 0) {
+      throw invalid3("a share of the link is not a key, a colon and an amount");
+    }
+    return [to, amount];
+  });
+  const checked3 = checkShares(network, { ...request, shares: pairs });
+  if (Object.keys(checked3.shares ?? {}).length !== pairs.length) {
+    throw invalid3("the link has a share of 0, a share for its payee, or two shares for one wallet");
+  }
+  return checked3;
+}
 function checkRequest(network, input) {
   const { amount, reference, label, message, returnUrl } = input;
   const mint = mintOf(network, input.mint);
@@ -7136,6 +7389,7 @@ function checkRequest(network, input) {
     to: parseKey(input.to),
     mint: mint.mint,
     ...amount !== void 0 && { amount: parseAmount(amount, mint) },
+    ...checkShares(network, input),
     ...reference !== void 0 && { reference },
     ...since !== void 0 && { since },
     ...label && { label },
@@ -7145,7 +7399,7 @@ function checkRequest(network, input) {
   };
 }
 function formatRequestLink(network, page, input) {
-  const { to, mint, amount, reference, since, label, message, expires, returnUrl } = checkRequest(network, input);
+  const { to, mint, amount, shares: shares2, reference, since, label, message, expires, returnUrl } = checkRequest(network, input);
   const query = new URLSearchParams({
     ...amount !== void 0 && { amount: formatDecimal(amount, mintOf(network, mint).decimals) },
     ...expires !== void 0 && { expires: `${Math.floor(expires.getTime() / 1e3)}` },
@@ -7153,20 +7407,28 @@ function formatRequestLink(network, page, input) {
     ...reference !== void 0 && { memo: reference },
     ...message && { message },
     network: network.hash,
-    ...returnUrl && { return: returnUrl },
+    ...returnUrl && { return: returnUrl }
+  });
+  const last = new URLSearchParams({
     ...since !== void 0 && { since: `${Math.floor(since.getTime() / 1e3)}` },
     "spl-token": mint
   });
-  return `${page.replace(/#.*/s, "")}#pay:${to}?${query}`;
+  return `${page.replace(/#.*/s, "")}#${shares2 ? "split" : "pay"}:${to}?${query}&${formatShares(shares2)}${last}`;
 }
 function parseCheckoutLink(network, link) {
-  const parts = readLink(network, "pay", link);
+  const plain = readLink(network, "pay", link);
+  const parts = plain ?? readLink(network, "split", link);
   if (parts === void 0) {
     return void 0;
   }
-  const { get, ...request } = parts;
+  const { get, shareValues, ...named } = parts;
+  if (plain === void 0 !== shareValues.length > 0) {
+    throw invalid3(plain ? "the link has a share, so it must begin with #split:" : "the link lacks its shares");
+  }
+  const priced = { ...named, amount: get("amount") };
+  const request = { ...priced, ...parseShares(network, priced, shareValues) };
   const time = (text3) => text3 === void 0 ? void 0 : new Date(/^\d{1,11}$/.test(text3) ? Number(text3) * 1e3 : NaN);
-  return checkRequest(network, { ...request, amount: get("amount"), reference: get("memo"), since: time(get("since")), expires: time(get("expires")) });
+  return checkRequest(network, { ...request, reference: get("memo"), since: time(get("since")), expires: time(get("expires")) });
 }
 function readLink(network, kind, link) {
   const [, to, text3] = new RegExp(`^[^#]*#${kind}:([^?]*)\\??(.*)$`, "s").exec(link) ?? [];
@@ -7189,22 +7451,28 @@ function readLink(network, kind, link) {
     throw invalid3(`the link does not name a token of ${network.name}`);
   }
   const shown = (name, good) => query.getAll(name).find((value, _, all) => all.length === 1 && good(value));
-  return { get, to, mint, label: shown("label", isLabel), message: shown("message", isMessage), returnUrl: shown("return", isReturn) };
+  const shareValues = query.getAll("share").filter((value) => value !== "");
+  return { get, shareValues, to, mint, label: shown("label", isLabel), message: shown("message", isMessage), returnUrl: shown("return", isReturn) };
+}
+function givesEachPart(network, request, payment) {
+  const { rest, shares: shares2 } = dividePrice(network, request);
+  return payment.amount >= rest && shares2.every(({ to, amount }) => shareOf(payment, to) >= amount);
 }
 async function findPayment(settings, nodes, input, { signal, state } = {}) {
   if (state !== void 0 && state !== "confirmed" && state !== "settled") {
     throw invalid3("state must be confirmed or settled");
   }
-  const { to, mint, amount = 1n, reference, since } = checkRequest(settings.network, input);
+  const { to, mint, amount = 1n, shares: shares2, reference, since } = checkRequest(settings.network, input);
   if (reference === void 0) {
     throw invalid3("without a reference, its payment cannot be told from any other");
   }
   const filter = { to, mint, memo: reference, ...since && { since: new Date(since.getTime() - clockMargin) } };
-  const doubted = asBaseUnits(settings.network, input);
-  const least = doubted ?? amount;
+  const price = { to, mint, amount, shares: shares2 };
+  const doubted = shares2 ? void 0 : asBaseUnits(settings.network, input);
+  const least = doubted ?? dividePrice(settings.network, price).rest;
   const payments = state === "confirmed" ? searchPayments(settings, nodes, filter, true, signal, { least }) : findPayments(settings, nodes, filter, signal, { least });
   for await (const payment of payments) {
-    if (payment.intent.amount >= amount) {
+    if (givesEachPart(settings.network, price, payment.intent)) {
       return payment;
     }
     if (payment.intent.amount === doubted) {
@@ -7283,7 +7551,9 @@ var synonyms = {
   amount: [],
   owner: ["to", "wallet"],
   feePayer: ["sponsor"],
-  maxPriorityFee: []
+  maxPriorityFee: [],
+  shares: ["split", "splits", "commission"],
+  royalty: ["royalties"]
 };
 function isTypo(a, b) {
   let k = 0;
@@ -7347,7 +7617,7 @@ function checkWish(settings, wish, optional2, options) {
 }
 
 // packages/client/dist/asks.js
-var queryOf = (filter) => new URLSearchParams(Object.entries(filter).filter(([, value]) => value !== void 0));
+var queryOf2 = (filter) => new URLSearchParams(Object.entries(filter).filter(([, value]) => value !== void 0));
 function selects(filter, { item, mint, from }) {
   const parts = splitItem(item);
   const signed = { item, mint, from, issuer: parts?.issuer, goods: parts ? "items" : "tokens" };
@@ -7374,11 +7644,11 @@ function readAsks(settings, page, filter) {
   return { asks, next: page.textOr("next", "") || void 0, ...unreadable3.length > 0 && { unreadable: unreadable3 } };
 }
 function fetchAskPage(settings, nodes, filter, signal) {
-  return nodes.ask({ path: `/api/asks?${queryOf(filter)}`, signal }, (a) => readAsks(settings, a, filter));
+  return nodes.ask({ path: `/api/asks?${queryOf2(filter)}`, signal }, (a) => readAsks(settings, a, filter));
 }
 async function fetchAsks(settings, nodes, filter, signal) {
   const list2 = /* @__PURE__ */ new Map();
-  for await (const page of pages(nodes, "/api/asks", queryOf(filter), signal)) {
+  for await (const page of pages(nodes, "/api/asks", queryOf2(filter), signal)) {
     for (const open of readAsks(settings, page, filter).asks) {
       list2.set(open.id, open);
     }
@@ -7392,7 +7662,8 @@ var maxTries = 8;
 var maxLinkLength = 4096;
 var maxInteger2 = 2n ** 63n - 1n;
 var maxTime2 = 253402300799n;
-var termNames = ["seller", "item", "mint", "least", "step", "opened", "ends", "expires", "nonce", "tries"];
+var termNames = ["seller", "item", "mint", "least", "step", "royalty", "opened", "ends", "expires", "nonce", "tries"];
+var namesIn = (terms) => termNames.filter((name) => terms[name] !== void 0);
 var bidError = (detail) => new ParadoxError(PARADOX_ERROR__CLIENT__BID, { detail });
 function demand(holds2, detail) {
   if (!holds2) {
@@ -7402,12 +7673,17 @@ function demand(holds2, detail) {
 var linkOf = (given) => String(typeof given === "string" ? given : given?.link).trim();
 function lotText(network, terms) {
   const mint = mintOf(network, terms.mint);
-  const shown = { ...terms, least: formatAmount(terms.least, mint), step: formatAmount(terms.step, mint) };
-  return ["Paradox lot v1", `network: ${network.name} ${network.hash}`, ...termNames.map((name) => `${name}: ${shown[name]}`)].join("\n");
+  const amounts = { least: formatAmount(terms.least, mint), step: formatAmount(terms.step, mint) };
+  const shown = { ...terms, ...amounts, royalty: formatRoyalty(terms.royalty ?? 0n) };
+  return ["Paradox lot v1", `network: ${network.name} ${network.hash}`, ...namesIn(terms).map((name) => `${name}: ${shown[name]}`)].join("\n");
 }
 var termsId = (network, terms) => textId(new TextEncoder().encode(lotText(network, terms)));
 function checkTerms({ maxAge }, t) {
   demand(splitItem(t.item) !== void 0, "the item must be ISSUER/NAME");
+  if (t.royalty !== void 0) {
+    demand(t.royalty >= 1n && t.royalty <= maxRoyalty, `royalty must be 1 to ${maxRoyalty} hundredths of a percent`);
+    demand(splitItem(t.item).issuer !== t.seller, "no royalty is due if the issuer sells");
+  }
   demand(Number.isInteger(t.tries) && t.tries >= 1 && t.tries <= maxTries, `tries must be 1 to ${maxTries}`);
   demand(t.nonce + BigInt(t.tries) <= maxInteger2, "the nonce is too large");
   demand(t.opened <= t.ends && t.ends < t.expires && t.expires <= maxTime2, "the times are out of order");
@@ -7428,6 +7704,7 @@ function askOf(network, t, { bidder, amount, placed }, attempt) {
     item: t.item,
     mint: t.mint,
     amount,
+    royalty: t.royalty,
     nonce: t.nonce + BigInt(attempt),
     created: t.opened,
     lifetime: Number(t.expires - t.opened),
@@ -7447,7 +7724,7 @@ function buyOf(network, t, offer, attempt) {
   });
 }
 function lotData(network, terms, sig) {
-  return `network=${network.hash}&${termNames.map((name) => `${name}=${terms[name]}`).join("&")}&sig=${sig}`;
+  return `network=${network.hash}&${namesIn(terms).map((name) => `${name}=${terms[name]}`).join("&")}&sig=${sig}`;
 }
 function offerData(o, sigs) {
   return `&bidder=${o.bidder}&signer=${o.signer}&amount=${o.amount}&placed=${o.placed}&bid_nonce=${o.nonce}&buys=${sigs.join(".")}`;
@@ -7484,7 +7761,8 @@ var Link2 = class {
       ends: this.integer("ends"),
       expires: this.integer("expires"),
       nonce: this.integer("nonce"),
-      tries: Number(this.integer("tries"))
+      tries: Number(this.integer("tries")),
+      ...this.values.has("royalty") && { royalty: this.integer("royalty") }
     };
     checkTerms(network, terms);
     return terms;
@@ -7642,8 +7920,17 @@ async function storedLinks({ store }, prefix2) {
 
 // packages/client/dist/plan.js
 var feeIn = (intent) => "fee" in intent ? intent.fee : void 0;
+function withoutRoyalty({ shares: shares2 = [], ...ask }) {
+  const others = shares2.filter(({ to }) => to !== splitItem(ask.item)?.issuer);
+  return others.length > 0 ? { ...ask, shares: others } : ask;
+}
 function isSameWish(network, a, b) {
-  const plain = (i) => i.kind === "session" && i.ends === void 0 ? { ...i, actions: [...new Set(i.actions).add("cancel")].sort() } : withFee(i, 0n);
+  const plain = (i) => {
+    if (i.kind === "session" && i.ends === void 0) {
+      return { ...i, actions: [...new Set(i.actions).add("cancel")].sort() };
+    }
+    return i.kind === "ask" ? withoutRoyalty(i) : withFee(i, 0n);
+  };
   return intentId(network, plain(a)) === intentId(network, plain(b));
 }
 function isBuiltBy(network, intent, build) {
@@ -8131,12 +8418,12 @@ async function searchHistories(reader, searchAt, signal) {
       enough.abort();
     }
   };
-  const doubt = await searchInTurns(reader, search2, ends2).catch((error) => error);
+  const doubt2 = await searchInTurns(reader, search2, ends2).catch((error) => error);
   const suffices = enough.signal.aborted;
   enough.abort();
   throwIfAborted2(signal);
-  if (doubt !== void 0 && !suffices) {
-    throw doubt;
+  if (doubt2 !== void 0 && !suffices) {
+    throw doubt2;
   }
 }
 async function searchInTurns({ settings, nodes, began }, search2, enough) {
@@ -8150,16 +8437,16 @@ async function searchInTurns({ settings, nodes, began }, search2, enough) {
       await endsWithin(1, searches.get(node));
     }
   }
-  let doubt;
+  let doubt2;
   let witness;
   for (const [node, searching] of searches) {
     witness = node;
-    doubt = await searching;
-    if (!isSilence(doubt) && nodes.order().includes(node)) {
+    doubt2 = await searching;
+    if (!isSilence(doubt2) && nodes.order().includes(node)) {
       break;
     }
   }
-  return doubt ?? (await endsWithin(historyWait, Promise.all(searches.values())) ? nodes.slowBeside(witness, since, enough) : slowError(others));
+  return doubt2 ?? (await endsWithin(historyWait, Promise.all(searches.values())) ? nodes.slowBeside(witness, since, enough) : slowError(others));
 }
 
 // packages/client/dist/earlier.js
@@ -8222,12 +8509,12 @@ var EarlierPayments = class {
     let firstKept = 0;
     let rows = 0;
     let hasEnded = false;
-    for await (const page of pages(nodes, `/api/wallets/${wallet2}/history`, query, signal, { only, most: maxPages })) {
+    for await (const page of historyPages(nodes, wallet2, query, signal, { only, most: maxPages })) {
       behind ??= page.isBehind ? behindError(page.node) : void 0;
       firstKept = Math.max(firstKept, page.has("first") ? page.number("first") : 0);
       const settled = page.objects("history");
       const isAccepted = (row) => heightOf(row) <= accepted;
-      const counted2 = [...page.objects("unsettled"), ...settled].filter((row) => !isAccepted(row));
+      const counted2 = [...page.objects("unsettled"), ...settled].filter((row) => !isAccepted(row) && row.raw("leg") !== "share");
       for (const row of counted2.slice(0, maxRows - rows)) {
         if (await this.isMissing(row)) {
           const last = row.raw("state") === "settled" && row.has("height") ? Math.max(height, heightOf(row)) : height;
@@ -8627,6 +8914,654 @@ function holdOf(record, intent) {
   return record.failed && !record.named && !isFailedOpening(record) ? "spare" : "live";
 }
 
+// packages/client/dist/refusals.js
+var entryRent = { usual: 751680n, most: 1976640n };
+var amendAdvice = "Its members can adopt them with `paradox network amend --network-version 5`, and a testnet with `paradox testnet amend --network-version 5`";
+var sol = (lamports) => `${formatDecimal(lamports, 9)} SOL`;
+function describeMissingEntry(error) {
+  if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || error.context.code !== "no_entry") {
+    return void 0;
+  }
+  if (error.context.field === "shares") {
+    const cause = error.context.closing ? "is closing its entry" : "has no entry";
+    return `A wallet that receives a share cannot be paid in this token: it ${cause} for it in the vault. Ask whoever set the shares to open an entry for that wallet: paradox wallet open.`;
+  }
+  if (error.context.closing) {
+    return error.context.field === "to" ? "The payee cannot be paid in this token now: it is closing its entry for it in the vault. Ask the payee to keep the entry, or to open another one once this one is closed." : "The wallet cannot pay in this token now: it is closing its entry for it in the vault. Keep the entry, or deposit again once it is closed.";
+  }
+  const rent = `It costs ${sol(entryRent.usual)} of rent, at most ${sol(entryRent.most)}.`;
+  return error.context.field === "to" ? `The payee cannot be paid in this token yet: it has no entry for it in the vault. Ask the payee to deposit: the first deposit opens the entry. Or open it for the payee: paradox wallet open. ${rent} What is paid stays in the vault, so an exchange does not get it.` : `The wallet cannot pay in this token yet: it has no entry for it in the vault. Deposit first, which opens the entry. ${rent}`;
+}
+
+// packages/client/dist/clusters.js
+var chains = {
+  "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d": "solana:mainnet",
+  EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG: "solana:devnet",
+  "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY": "solana:testnet"
+};
+var chainOf = ({ file }) => chains[file.cluster] ?? "solana:localnet";
+function markIfMainnetOnly(walletName, signTransaction2) {
+  return walletName.startsWith("MetaMask") ? Object.assign(signTransaction2, { mainnetOnly: true }) : signTransaction2;
+}
+var isMainnetOnly = ({ signTransaction: signTransaction2 }) => "mainnetOnly" in Object(signTransaction2);
+function sendsItself(signer, network) {
+  const mustSwitch = isMainnetOnly(signer) && ["solana:devnet", "solana:testnet"].includes(chainOf(network));
+  return signer.signAndSendTransaction !== void 0 && (signer.signTransaction === void 0 || mustSwitch);
+}
+function refusesCluster(signer, network) {
+  return isMainnetOnly(signer) && chainOf(network) === "solana:localnet";
+}
+
+// packages/client/dist/decimals.js
+async function checkDecimals(file, nodes, mint, signal) {
+  const added = file.amendments?.find((a) => a.mint?.mint === mint)?.mint;
+  if (added === void 0) {
+    return;
+  }
+  const read = (a) => a.objects("mints").filter((m) => m.text("mint") === mint).map((m) => m.number("decimals"));
+  const told = (await nodes.askAll({ path: "/api/network", signal }, read)).flatMap(({ answer }) => answer);
+  if (told.length === 0 || told.some((decimals) => decimals !== added.decimals)) {
+    const cause = `the nodes do not confirm the mint ${mint} with the file's ${added.decimals} decimals`;
+    const detail = `${cause}; get the file again with \`paradox network update\``;
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "network", detail });
+  }
+}
+
+// packages/client/dist/relay.js
+var patience = 9e4;
+var resendEvery = 2e3;
+var witnesses = 2;
+var unseen = { state: "unseen", detail: "", expired: false };
+var readProgress2 = (a) => ({ node: a.node, state: a.text("state"), detail: a.textOr("detail", ""), expired: a.raw("expired") === true });
+var hasLanded = ({ state }) => state === "confirmed" || state === "finalized";
+var readSignature = (a) => a.text("signature");
+function causesOf(error) {
+  const cause = error instanceof Error ? error.cause : void 0;
+  return cause instanceof AggregateError ? cause.errors : [error];
+}
+function refusedForGood(error) {
+  return isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status < 500 && ![408, 429].includes(error.context.status);
+}
+function turnedAway(error) {
+  return causesOf(error).every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== "" && e.context.status !== 500);
+}
+var Relay = class {
+  settings;
+  nodes;
+  transaction;
+  builder;
+  signal;
+  /** Whether the transaction may have gone out. From then on, only the chain can say that it failed. */
+  out = false;
+  /** Whether a node has last called the transaction expired. That is enough to offer a higher fee, but not to sign again. */
+  overdue = false;
+  signature;
+  began;
+  refusal;
+  // Whether the last poll has found one node that shows a success, and no other that answers.
+  wasAlone = false;
+  /**
+   * `builder` is the node that drafted the transaction. It is asked first, because only it knows when the draft expires.
+   * Of a transaction that its wallet has sent, only the signature is given.
+   */
+  constructor(settings, nodes, transaction, builder, signal) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.transaction = transaction;
+    this.builder = builder;
+    this.signal = signal;
+    this.began = settings.clock.now();
+    if (typeof transaction === "string") {
+      this.signature = transaction;
+      this.out = true;
+      return;
+    }
+    const at = transaction[0] === 2 && transaction.subarray(1, 65).every((b) => b === 0) ? 65 : 1;
+    this.signature = signatureFromBytes(transaction.slice(at, at + 64));
+  }
+  /** Gives the signature once the chain has confirmed the transaction. */
+  async confirm() {
+    const { clock, pollInterval } = this.settings;
+    let sendAt = 0;
+    for (const end = clock.now() + patience; clock.now() < end; await clock.sleep(pollInterval, this.signal)) {
+      let refused2 = false;
+      if (typeof this.transaction !== "string" && clock.now() >= sendAt) {
+        refused2 = await this.send(this.transaction);
+        sendAt = clock.now() + resendEvery;
+      }
+      const { state, detail, expired } = await this.progress();
+      const { signature } = this;
+      if (state === "confirmed" || state === "finalized") {
+        return signature;
+      }
+      if (state === "failed") {
+        throw expired ? new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, { signature }) : new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, { signature, detail });
+      }
+      this.out ||= state !== "unseen";
+      if (refused2 && !this.out) {
+        break;
+      }
+    }
+    throw this.out ? new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, { signature: this.signature }) : this.refusal;
+  }
+  /** Sends the transaction, and reports whether it was refused for good. */
+  async send(transaction) {
+    const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...transaction)) }));
+    const question = { path: "/api/vault/transactions", body, contentType: "application/json", first: this.builder, deniable: true, signal: this.signal };
+    try {
+      await (this.out ? this.nodes.askAll(question, readSignature) : this.nodes.ask(question, readSignature));
+      this.out = true;
+      return false;
+    } catch (error) {
+      throwIfAborted2(this.signal);
+      const problem2 = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) ? error.context : void 0;
+      this.out ||= !turnedAway(error) || problem2 !== void 0 && problem2.node !== this.builder;
+      this.refusal = error;
+      if (!refusedForGood(error)) {
+        return false;
+      }
+      this.out ||= this.settings.nodes.length >= witnesses && !await this.othersRefuse(question);
+      return true;
+    }
+  }
+  /**
+   * Gives a refused transaction to every node, because the one that refused it may have passed it on. Reports whether
+   * two of them refuse it, and none accepts it.
+   */
+  async othersRefuse(question) {
+    try {
+      await this.nodes.askAll(question, readSignature);
+      return false;
+    } catch (error) {
+      throwIfAborted2(this.signal);
+      return causesOf(error).filter(refusedForGood).length >= witnesses;
+    }
+  }
+  /**
+   * Asks how far the transaction has come. People sign again after a failure, so of several nodes two must report it,
+   * and none may show the transaction succeeding. A success needs a second node too, unless all are down but a builder that denies it.
+   */
+  async progress() {
+    const question = { path: `/api/vault/transactions/${this.signature}`, first: this.builder, signal: this.signal };
+    try {
+      const [told, second] = await Promise.all([this.nodes.ask(question, readProgress2), this.nodes.secondOpinion(question, readProgress2)]);
+      this.overdue = told.expired;
+      const isSeconded = second !== void 0 && second.node !== told.node && hasLanded(second);
+      if (told.state !== "failed" && hasLanded(told) === isSeconded || this.settings.nodes.length < witnesses) {
+        return told;
+      }
+      const began = this.settings.clock.now();
+      const all = (await this.nodes.askAll(question, readProgress2)).map(({ answer }) => answer);
+      const landed = all.filter(hasLanded);
+      const failed = all.filter(({ state, expired }) => state === "failed" && expired === told.expired);
+      const onlyBuilderDenies = told.state === "failed" && all.length <= witnesses;
+      const isAlone = all.length === 1 && landed.length === 1;
+      const mayStandAlone = landed.length === 1 && (onlyBuilderDenies || isAlone && this.wasAlone);
+      this.wasAlone = isAlone;
+      if (landed.length >= witnesses || mayStandAlone && !await this.nodes.slowBeside(landed[0].node, began, this.signal, this.began)) {
+        return landed[0];
+      }
+      const isShown = all.some(({ state }) => state !== "failed" && state !== "unseen");
+      this.out ||= isShown;
+      return !isShown && failed.length >= witnesses ? failed[0] : unseen;
+    } catch {
+      throwIfAborted2(this.signal);
+      return unseen;
+    }
+  }
+};
+
+// packages/client/dist/sponsored.js
+var [sponsorAt, walletAt, messageAt] = [1, 65, 129];
+async function cosign(feePayer, signed, wait, signal) {
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(new Error(`it did not answer within ${wait} ms`)), wait);
+  try {
+    const answer = await abortable(feePayer.signTransaction(Uint8Array.from(signed)), anySignal(signal, late.signal));
+    const cosigned = Uint8Array.from(signed);
+    cosigned.set(answer.subarray(sponsorAt, walletAt), sponsorAt);
+    if (!verifySignature(parseKey(feePayer.address), cosigned.subarray(messageAt), cosigned.subarray(sponsorAt, walletAt))) {
+      throw new Error("its signature does not hold over what the wallet signed");
+    }
+    return cosigned;
+  } catch (cause) {
+    const detail = cause instanceof Error ? cause.message : String(cause);
+    throw new ParadoxError(PARADOX_ERROR__SIGNER__NOT_SPONSORED, { sponsor: feePayer.address, detail }, { cause });
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+// packages/client/dist/vault.js
+var defaultMaxPriorityFee = 100000n;
+var patience2 = 9e4;
+var openingMemory = 6e5;
+var openLanes = 4;
+var pageFilled = (error) => isParadoxError(error) && "detail" in error.context && error.context.detail.includes("vault error 6010");
+var lacksState = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.code === "not_ready";
+var everything = 2n ** 64n - 1n;
+var standing = 2n ** 63n - 1n;
+var heldUpPause = 1e3;
+var staleWait = 15e3;
+var promptly = 2e4;
+var briefly = 3e3;
+var staleAfter = 140;
+var json = "application/json";
+var asBytes = (text3) => Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
+var bodyOf = (value) => new TextEncoder().encode(JSON.stringify(value));
+async function fetchVaultWallet(nodes, key, signal) {
+  return nodes.ask({ path: `/api/vault/wallets/${key}`, signal }, (a) => ({
+    lamports: a.amount("lamports"),
+    mints: a.objects("mints").map((m) => ({ mint: m.key("mint"), symbol: m.text("symbol"), tokens: m.amount("tokens"), entry: readEntry(m), withdrawal: readWithdrawal(m) })),
+    ...a.raw("of_vault") === true && { ofVault: true },
+    ...a.raw("of_multisig") === true && { ofMultisig: true },
+    ...a.has("multisig_vault") && isSquadsVault(a.key("multisig_vault"), key) && { multisigVault: a.key("multisig_vault") },
+    ...a.has("unfinished") && { unfinished: { time: a.object("unfinished").number("time"), now: a.object("unfinished").number("now") } }
+  }));
+}
+async function fetchVaultItems(nodes, key, signal) {
+  return nodes.ask({ path: `/api/vault/wallets/${key}/items`, signal }, (a) => a.objects("items").map((i) => ({ mint: i.key("mint"), item: i.text("item"), name: i.textOr("name", ""), inVault: i.raw("in_vault") === true, withdrawal: readWithdrawal(i) })));
+}
+function readEntry(of) {
+  if (!of.has("entry")) {
+    return void 0;
+  }
+  const a = of.object("entry");
+  const is = (name) => a.has(name) && a.raw(name) === true;
+  return {
+    number: a.number("number"),
+    holds: a.amount("holds"),
+    payer: a.key("payer"),
+    rent: a.amount("rent"),
+    closing: is("closing"),
+    ready: is("ready"),
+    ...is("receive_only") && { receiveOnly: true }
+  };
+}
+function readWithdrawal(of) {
+  if (!of.has("withdrawal")) {
+    return void 0;
+  }
+  const a = of.object("withdrawal");
+  const time = (name) => a.has(name) ? a.number(name) : 0;
+  return {
+    amount: a.amount("amount"),
+    ready: a.raw("ready") === true,
+    expected: time("expected"),
+    time: time("time"),
+    now: a.number("now"),
+    ...a.raw("acknowledged") === true && { acknowledged: true }
+  };
+}
+function allowance({ signer, maxPriorityFee = defaultMaxPriorityFee, wrap, feePayer }) {
+  if (typeof maxPriorityFee !== "bigint" || maxPriorityFee < 0n || maxPriorityFee > everything) {
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "maxPriorityFee", detail: "give lamports as a bigint, such as 100000n" });
+  }
+  if (feePayer !== void 0 && typeof feePayer.signTransaction !== "function") {
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "feePayer", detail: "give an object with address and signTransaction" });
+  }
+  return { maxPriorityFee, wrap, feePayer: feePayer === void 0 || feePayer.address === signer.address ? void 0 : parseKey(feePayer.address) };
+}
+var costOf = ({ move, cost, transaction, maxPriorityFee = 0n }) => ({ move, cost, priorityFee: priorityFeeOf(transaction), maxPriorityFee });
+var entryOf = ({ owner, wallet: wallet2, mint }) => `${owner ?? wallet2}/${mint}`;
+var secondOpening = ({ node }) => new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: "/api/vault/drafts", detail: "the entry is open, but the node drafts another opening" });
+function showsRequest(funds, requested) {
+  const shown = funds?.withdrawal?.amount;
+  return shown !== void 0 && (shown === requested || shown < requested && shown >= (funds?.entry?.holds ?? 0n));
+}
+var renewing = (made, renew) => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
+var addsUpIfHeld = ({ move, item, feePayer, renew = standing }) => feePayer !== void 0 && !item && (move === "deposit" || renew < standing);
+var Vault = class {
+  settings;
+  nodes;
+  beforeItem;
+  /** The number of transactions in a row that went out and expired. A node doubles its price for each. */
+  expired = 0;
+  lanes = new Lock();
+  openings = 0;
+  /** The times at which openings have landed whose entries the nodes do not show yet, by owner and mint. */
+  unseen = /* @__PURE__ */ new Map();
+  constructor(settings, nodes, beforeItem) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.beforeItem = beforeItem;
+  }
+  /** Makes a move and gives the transaction's signature once the chain has confirmed it. A first deposit has the wallet sign twice: it opens the entry first. */
+  async make(move, wish, signal) {
+    const expected = this.expected(move, wish);
+    let opened = false;
+    const next = async () => {
+      const made2 = await this.next(expected, signal);
+      if (opened && made2?.move === "open") {
+        throw secondOpening(made2);
+      }
+      return made2;
+    };
+    const step = async () => {
+      let first = await next();
+      if (move === "deposit" && expected.item) {
+        const drafted = this.settings.clock.now();
+        await this.beforeItem(wish.signer, `${"1".repeat(32)}/${expected.mint}`, signal);
+        first = this.settings.clock.now() - drafted < briefly ? first : await next();
+      }
+      return first === void 0 ? [void 0, ""] : this.land(wish, first, next, signal);
+    };
+    const [made, signature] = await step();
+    if (made?.move !== "open") {
+      return signature;
+    }
+    opened = true;
+    this.noteOpening(made);
+    try {
+      await this.untilOpen(wish.signer.address, expected.mint, signal);
+      return (await step())[1];
+    } catch (error) {
+      if (isParadoxError(error)) {
+        error.message += `; already landed: transaction ${signature}, which opened the entry`;
+      }
+      throw error;
+    }
+  }
+  /** Remembers an opening that has landed, and forgets old ones. */
+  noteOpening(made) {
+    const now = this.settings.clock.now();
+    for (const [entry, time] of this.unseen) {
+      if (now - time >= openingMemory) {
+        this.unseen.delete(entry);
+      }
+    }
+    this.unseen.set(entryOf(made), now);
+  }
+  /** Returns the next transaction of a move, or nothing for a request that stands already. */
+  async next(expected, signal, staleFor = 0) {
+    const { move, item } = expected;
+    if (move === "deposit" && !item) {
+      await checkDecimals(this.settings.file, this.nodes, expected.mint, signal);
+    }
+    const made = await this.draft(expected, signal);
+    if (move === "request" && made.requested === (made.amount ?? 1n)) {
+      return void 0;
+    }
+    if (move === "request" && !item) {
+      return this.replacing(made, expected, staleFor, signal);
+    }
+    return move === "withdraw" && !item && await this.isReceiveOnly(made, signal) ? renewing(made, standing) : made;
+  }
+  /** Returns the draft that replaces an earlier request. It withdraws what that one protects, unless less is requested now. */
+  async replacing(made, expected, staleFor, signal) {
+    const { wallet: wallet2, mint, amount = 0n, requested, settled = [] } = made;
+    const endless = amount === everything || amount === standing;
+    if (!endless && await this.isReceiveOnly(made, signal)) {
+      const detail = "the entry is receive-only, so all of it is requested; withdraw it, or cancel that request first";
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "amount", detail });
+    }
+    if (![requested ?? 0n, ...settled].some((earlier) => earlier > 0n && (endless || earlier < amount))) {
+      return made;
+    }
+    for (let waited = 0; ; waited += heldUpPause) {
+      const funds = (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint);
+      const earlier = funds?.withdrawal;
+      if (requested && !showsRequest(funds, requested)) {
+        if (staleFor >= staleWait) {
+          const answers = [{ node: made.node, answer: `${requested} in its draft, and ${earlier?.amount ?? 0n} in the wallet's funds` }];
+          throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `what ${wallet2} has requested`, answers });
+        }
+        await this.settings.clock.sleep(heldUpPause, signal);
+        return this.next(expected, signal, staleFor + heldUpPause);
+      }
+      if (!earlier?.amount || !earlier.acknowledged || earlier.amount >= amount) {
+        return waited === 0 ? made : this.draft(expected, signal);
+      }
+      if (earlier.ready || waited >= patience2) {
+        const withdrawal = await this.draft({ ...expected, move: "withdraw", amount: void 0 }, signal);
+        return renewing(withdrawal, endless ? amount : amount - earlier.amount);
+      }
+      await this.settings.clock.sleep(heldUpPause, signal);
+    }
+  }
+  /** Reports whether any node knows the entry of a draft as receive-only. One that hid it would end the protection. */
+  async isReceiveOnly({ wallet: wallet2, mint, requested, settled = [] }, signal) {
+    if (requested === standing || !settled.includes(standing)) {
+      return requested === standing;
+    }
+    const shows = (a) => a.objects("mints").some((m) => m.text("mint") === mint && readEntry(m)?.receiveOnly);
+    return (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, shows)).some((t) => t.answer);
+  }
+  expected(move, wish) {
+    checkWish(this.settings, wish, ["feePayer", "maxPriorityFee"]);
+    const wallet2 = wish.signer.address;
+    if ("item" in wish) {
+      return { ...allowance(wish), move, wallet: wallet2, mint: parseKey(wish.item.replace(/^1{32}\//, "")), item: true };
+    }
+    const mint = mintOf(this.settings.network, wish.mint);
+    const { amount } = wish;
+    if (amount === void 0 && (move === "deposit" || move === "request")) {
+      throw wrongArgument("amount", "it is missing");
+    }
+    return { ...allowance(wish), move, wallet: wallet2, mint: mint.mint, amount: amount === void 0 || amount === everything || amount === standing ? amount : parseAmount(amount, mint) };
+  }
+  /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
+  async open(wish, signal) {
+    const expected = this.opening(wish);
+    throwIfAborted2(signal);
+    const next = () => this.draft(expected, signal);
+    const attempt = async () => {
+      const [made, signature2] = await this.land(wish, await next(), next, signal);
+      this.noteOpening(made);
+      return signature2;
+    };
+    const run = this.lanes.run(`${this.openings++ % openLanes}`, () => attempt().catch((e) => pageFilled(e) ? attempt() : Promise.reject(e)));
+    const signature = await abortable(run, signal);
+    await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal).catch(() => throwIfAborted2(signal));
+    return signature;
+  }
+  /** Tells whether a wallet can be paid in a mint: it has an entry, and is not closing it. */
+  async hasEntry(wallet2, mint, signal) {
+    const { mint: key } = mintOf(this.settings.network, mint);
+    const stays = (e) => e.number("number") === 0 || e.amount("requested") !== everything;
+    return this.nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("entries").some((e) => e.text("mint") === key && stays(e)));
+  }
+  /** Asks a node what opening an entry costs at most, in lamports. Throws where it cannot be opened: it is open already, or the signer has too little SOL. */
+  async openingCost(wish, signal) {
+    return (await this.draft(this.opening(wish), signal)).cost;
+  }
+  opening(wish) {
+    checkWish(this.settings, wish, ["owner", "feePayer", "maxPriorityFee"]);
+    const { signer, mint, owner } = wish;
+    return { ...allowance(wish), move: "open", wallet: signer.address, mint: mintOf(this.settings.network, mint).mint, owner: parseKey(owner ?? signer.address) };
+  }
+  /** Has a node build the next transaction and checks that it does what is expected. */
+  async draft(expected, signal) {
+    const { move, wallet: wallet2, mint, item, owner, amount, maxPriorityFee, wrap, feePayer } = expected;
+    const body = bodyOf({ move, wallet: wallet2, mint, ...item && { item }, ...owner !== void 0 && { owner }, ...amount !== void 0 && { amount: `${amount}` } });
+    const query = `max_priority_fee=${maxPriorityFee}${this.expired > 0 ? `&expired=${this.expired}` : ""}${wrap && mint === wrappedSol ? "&wrap=true" : ""}`;
+    const path2 = `/api/vault/drafts?extended=true&${query}${feePayer === void 0 ? "" : `&fee_payer=${feePayer}`}`;
+    const made = await this.nodes.ask({ path: path2, body, contentType: json, signal }, async (a) => {
+      const opens = move === "open" || move === "deposit" && a.text("move") === "open";
+      const next = item ? expected : opens ? { ...expected, move: "open", amount: void 0 } : { ...expected, entry: a.number("entry") };
+      const transaction = asBytes(a.text("transaction"));
+      const fault = vaultTransactionFault(this.settings.file, transaction, { ...next, extended: true });
+      if (fault !== void 0) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
+      }
+      const requested = move === "request" || move === "withdraw" ? a.amount("requested") : void 0;
+      const valid = a.number("last_valid_height");
+      return { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node, valid, requested };
+    });
+    if (made.entry !== void 0) {
+      this.unseen.delete(entryOf(made));
+    } else if (made.move === "open" && this.settings.clock.now() - (this.unseen.get(entryOf(made)) ?? -Infinity) < openingMemory) {
+      throw secondOpening(made);
+    }
+    return made.entry === void 0 ? made : { ...made, settled: await this.agreeOnEntry(made, signal) };
+  }
+  /**
+   * Has every node that answers name the wallet's entry: a deposit into the entry of another wallet is lost. The program checks the owner
+   * of the other moves, so for those a node abstains if it knows no entry, or is not synced: its entry may have been closed since.
+   * Returns what the nodes show as requested.
+   */
+  async agreeOnEntry(made, signal) {
+    const { move, wallet: wallet2, mint, entry } = made;
+    const mayAbstain = move !== "deposit";
+    const read = async (a) => {
+      const own = a.objects("entries").find((e) => e.text("mint") === mint);
+      const number = own?.number("number");
+      const abstains = mayAbstain && number !== entry && (number === void 0 || await this.isUnsynced(a.node, signal));
+      return { number, abstains, requested: !abstains && own?.has("requested") ? own.amount("requested") : 0n };
+    };
+    const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, read).catch((error) => mayAbstain && causesOf(error).some(lacksState) ? [] : Promise.reject(error));
+    throwIfAborted2(signal);
+    if (told.some(({ answer }) => answer.number !== entry && !answer.abstains)) {
+      const answers = told.map(({ node, answer: { number } }) => ({ node, answer: number === void 0 ? "none yet" : `entry ${number}` }));
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the entry of ${wallet2} in the vault, said to be ${entry}`, answers });
+    }
+    const hasToldInDraft = (node) => node === made.node && made.requested !== void 0;
+    const mayKnowMore = told.length === 0 || told.some((t) => t.answer.abstains && !hasToldInDraft(t.node));
+    return [...told.map((t) => t.answer.requested), ...mayKnowMore ? await this.requestedOnChain(made, signal) : []];
+  }
+  /** Reports whether a node says that it is not synced. */
+  async isUnsynced(node, signal) {
+    return this.nodes.ask({ path: "/api/status", only: node, signal }, (a) => a.raw("synced") === false).catch(() => false);
+  }
+  /** Returns what the chain shows each node as requested from the entry of a draft. */
+  async requestedOnChain({ wallet: wallet2, mint }, signal) {
+    const read = (a) => a.objects("mints").filter((m) => m.text("mint") === mint).map((m) => readEntry(m)?.receiveOnly ? standing : readWithdrawal(m)?.amount ?? 0n);
+    const told = await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, read).catch(() => []);
+    throwIfAborted2(signal);
+    return told.flatMap((t) => t.answer);
+  }
+  /** Has a draft signed and sent, and gives the draft that the chain has confirmed, with its signature. */
+  async land(wish, first, next, signal) {
+    const { signer } = wish;
+    if (!sendsItself(signer, this.settings) || first.feePayer !== void 0) {
+      const [made, signed] = await this.signInTime(wish, first, next, signal);
+      return [made, await this.send(wish, made, signed, signal)];
+    }
+    await wish.onDraft?.(costOf(first));
+    throwIfAborted2(signal);
+    const signature = await signer.signAndSendTransaction(first.transaction.slice(), { chain: chainOf(this.settings) });
+    return [first, await new Relay(this.settings, this.nodes, signatureFromBytes(signature), first.node, signal).confirm()];
+  }
+  async sign(signer, { transaction, ...expected }, signal) {
+    if (signer.signTransaction === void 0) {
+      throw new ParadoxError(PARADOX_ERROR__SIGNER__FEATURE_MISSING, { wallet: signer.address, feature: "solana:signTransaction" });
+    }
+    const signed = await signer.signTransaction(transaction.slice(), { chain: chainOf(this.settings) });
+    throwIfAborted2(signal);
+    if (vaultTransactionFault(this.settings.file, signed, expected, true) !== void 0) {
+      throw new ParadoxError(PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, { wallet: signer.address });
+    }
+    return signed;
+  }
+  /**
+   * Has a draft signed. If it has expired meanwhile, the wallet is asked once more, for the next one. The first signature
+   * has not left the client then, so it moves nothing, whatever a node or a sponsor says.
+   */
+  async signInTime(wish, made, next, signal) {
+    const { clock } = this.settings;
+    for (let again = false; ; again = true) {
+      const { valid, feePayer } = made;
+      const asked = clock.now();
+      await wish.onDraft?.({ ...costOf(made), ...again && { again } });
+      const signed = await this.sign(wish.signer, made, signal);
+      if (clock.now() - asked < promptly || again && feePayer === void 0) {
+        return [made, signed];
+      }
+      const fresh = await next().catch(() => throwIfAborted2(signal));
+      if (fresh === void 0 || fresh.valid - valid < staleAfter) {
+        return [made, signed];
+      }
+      if (again) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, { signature: signatureFromBytes(signed.slice(65, 129)) });
+      }
+      made = fresh;
+    }
+  }
+  /** Sends what the wallet has signed, after its sponsor if it has one. Only these bytes go out, so a call moves funds once at most. */
+  async send({ feePayer }, made, signed, signal) {
+    if (made.feePayer === void 0) {
+      return this.confirm(made, signed, signal);
+    }
+    let cosigned;
+    try {
+      cosigned = await cosign(feePayer, signed, this.settings.answerTimeout, signal);
+    } catch (refusal2) {
+      throwIfAborted2(signal);
+      if (!addsUpIfHeld(made)) {
+        throw refusal2;
+      }
+      return this.confirm(made, signed, signal).catch((error) => {
+        throw isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED) ? refusal2 : error;
+      });
+    }
+    return this.confirm(made, cosigned, signal);
+  }
+  /** Waits until a transaction is confirmed. */
+  async confirm(made, transaction, signal) {
+    const relay = new Relay(this.settings, this.nodes, transaction, made.node, signal);
+    relay.out = addsUpIfHeld(made);
+    try {
+      const signature = await relay.confirm();
+      this.expired = 0;
+      return signature;
+    } catch (error) {
+      if (relay.out && relay.overdue && transaction.subarray(1, 65).some((b) => b !== 0)) {
+        this.expired = Math.min(this.expired + 1, 8);
+      }
+      throw error;
+    }
+  }
+  /** Waits until the nodes know the wallet's new entry, which is when the chain has finalised it. */
+  async untilOpen(wallet2, mint, signal) {
+    for (let waited = 0; waited < patience2; waited += this.settings.pollInterval) {
+      const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("entries").some((e) => e.text("mint") === mint));
+      if (told.every((t) => t.answer)) {
+        this.unseen.delete(entryOf({ wallet: wallet2, mint }));
+        return;
+      }
+      await this.settings.clock.sleep(this.settings.pollInterval, signal);
+    }
+  }
+};
+
+// packages/client/dist/royalties.js
+async function demandShares({ settings, nodes, signal }, field2) {
+  const hasAdopted = (a) => a.objects("amendments").some((amendment) => amendment.has("version") && amendment.number("version") >= sharesVersion);
+  if (settings.file.version < sharesVersion && !await nodes.ask({ path: "/api/network", signal }, hasAdopted)) {
+    throw wrongArgument(field2, `the network has no shares or royalties yet, so nothing is signed. ${amendAdvice}`);
+  }
+}
+function payableMints({ nodes, signal, witness = "" }, wallet2) {
+  const isClosing = (entry) => entry.amount("requested") === everything && entry.raw("number") !== 0;
+  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, only: witness, signal }, (a) => a.objects("entries").filter((entry) => !isClosing(entry)).map((entry) => entry.key("mint")));
+}
+async function demandEntries(asker, issuer) {
+  const payable = await payableMints(asker, issuer);
+  const missing = asker.settings.network.mints.filter(({ mint }) => !payable.includes(mint));
+  if (missing.length > 0) {
+    const commands = missing.map(({ symbol }) => `\`paradox wallet open ${issuer} ${symbol}\``).join(" and ");
+    const cause = "the issuer lacks an entry in some mints, and resales in those would pay no royalty";
+    const detail = `${cause}. Open each with openEntry, or run ${commands}`;
+    throw new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code: "no_entry", field: "royalty", detail });
+  }
+}
+async function royaltyDue(asker, { seller, item, mint }) {
+  const issuer = splitItem(item)?.issuer;
+  if (issuer === void 0 || issuer === seller) {
+    return 0n;
+  }
+  const { nodes, signal, witness = "" } = asker;
+  const rate = await nodes.ask({ path: `/api/items/${item}?limit=1`, only: witness, signal, accept: [404] }, readRoyalty);
+  return rate > 0n && (await payableMints(asker, issuer)).includes(mint) ? rate : 0n;
+}
+function readRoyalty(item) {
+  const rate = BigInt(item.has("royalty") ? item.number("royalty") : 0);
+  if (rate < 0n || rate > maxRoyalty) {
+    throw item.wrong(`royalty must be 0 to ${maxRoyalty}`);
+  }
+  return rate;
+}
+
 // packages/client/dist/sessions.js
 var isSpent = (s) => s.standing === void 0 && s.used >= s.maxVolume;
 var listedSessions = (a) => [...a.objects("sessions"), ...a.objects("standing_sessions")];
@@ -8830,6 +9765,10 @@ var Inquiry = class _Inquiry {
     if (parted >= t.opened) {
       const wait = parted + 1 - Number(await this.now());
       return `it dates from before the seller last parted with the item${wait > 0 ? `; new terms can begin in ${wait} seconds` : ""}`;
+    }
+    const due = await royaltyDue(this, t);
+    if (due !== (t.royalty ?? 0n)) {
+      return `its terms have a royalty of ${formatPercentage(t.royalty ?? 0n)}, but ${formatPercentage(due)} is due`;
     }
     return (await this.account(t.seller, t.mint)).funds === void 0 ? "the seller has no entry for the mint; a deposit opens one" : void 0;
   }
@@ -9285,7 +10224,7 @@ var Search = class {
   async *listedBy(node, limit) {
     const { settings: { clock }, nodes, signal } = this.inquiry;
     const { from, nonce } = this.last;
-    const mayHaveNonce = (row) => row.has("id") && row.textOr("signer", from) === signingKey(this.last) && (row.has("nonce") ? row.amount("nonce") === nonce : row.textOr("direction", "") !== "in");
+    const mayHaveNonce = (row) => row.has("id") && row.raw("leg") !== "share" && row.textOr("signer", from) === signingKey(this.last) && (row.has("nonce") ? row.amount("nonce") === nonce : row.textOr("direction", "") !== "in");
     const { floor, isFree: isFree2 } = await this.inquiry.nonces(from, signingKey(this.last), node);
     if (isFree2(nonce)) {
       return "ended";
@@ -9294,7 +10233,7 @@ var Search = class {
     let left = maxRows2;
     let listed = 0;
     let after = "";
-    for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node, most: maxPages2 })) {
+    for await (const page of historyPages(nodes, from, new URLSearchParams(), signal, { first: node, most: maxPages2 })) {
       for (const list2 of ["unsettled", "history"]) {
         const ids = page.objects(list2).filter(mayHaveNonce).slice(0, left).map((row) => row.id("id"));
         yield* ids;
@@ -9380,15 +10319,15 @@ async function isPromised({ store, shared, clock }, id, ask) {
 }
 var maxMovesApart = 64n;
 async function priceReference({ network, store }, ask) {
-  const referenceOf = (nonce) => `new price of ${intentId(network, { ...ask, nonce })}`;
+  const referenceOf2 = (nonce) => `new price of ${intentId(network, { ...ask, nonce })}`;
   for (let moves = 0n; ask.quantity !== void 0 && moves <= maxMovesApart; moves++) {
     for (const nonce of [ask.nonce - moves * nonceWindow, ask.nonce + moves * nonceWindow]) {
-      if (nonce > 0n && await store.get(referenceOf(nonce)) !== void 0) {
-        return referenceOf(nonce);
+      if (nonce > 0n && await store.get(referenceOf2(nonce)) !== void 0) {
+        return referenceOf2(nonce);
       }
     }
   }
-  return referenceOf(ask.nonce);
+  return referenceOf2(ask.nonce);
 }
 
 // packages/client/dist/moved.js
@@ -9517,6 +10456,10 @@ function seconds3(name, value) {
   demand(Number.isSafeInteger(value) && value > 0, `${name} must be a whole number of seconds above zero`);
   return BigInt(value);
 }
+async function royaltyTerm(q, sale) {
+  const royalty = await royaltyDue(q, sale);
+  return royalty > 0n ? { royalty } : {};
+}
 var areSiblings = (a, b) => a.bidder === b.bidder && a.signer === b.signer && a.item === b.item;
 var Bids = class {
   settings;
@@ -9570,6 +10513,7 @@ var Bids = class {
   }
   async open(w, q) {
     const { network } = this.settings;
+    demand(w.shares === void 0, "a lot cannot have shares, and pays only its royalty");
     const seller = w.signer.address;
     const mint = mintOf(network, w.mint);
     const item = itemOf(seller, w.item ?? "");
@@ -9585,7 +10529,8 @@ var Bids = class {
       ends: ends2,
       expires: ends2 + this.usualLifetime(),
       nonce: 1n,
-      tries: w.tries ?? 3
+      tries: w.tries ?? 3,
+      ...await royaltyTerm(q, { seller, item, mint: mint.mint })
     };
     checkTerms(network, terms);
     const obstacle = await q.seconded((at) => at.sellerObstacle(terms));
@@ -9684,7 +10629,8 @@ var Bids = class {
       ends: now,
       expires: now + (w.lifetime === void 0 ? this.usualLifetime() : seconds3("lifetime", w.lifetime)),
       nonce: directNonce(await q.nonces(seller)),
-      tries: 1
+      tries: 1,
+      ...await royaltyTerm(q, { seller, item: w.item, mint: mint.mint })
     };
     checkTerms(network, terms);
     return terms;
@@ -10333,10 +11279,11 @@ function conflictError(network, reference, id, earlier, state, isOfOtherKey = fa
   if (earlier.kind !== "pay") {
     return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, context);
   }
-  const { to, mint, amount } = earlier;
+  const { to, mint, amount, shares: shares2 } = earlier;
   const { decimals, symbol } = mintOf(network, mint);
-  const detail = `a payment of ${formatDecimal(amount, decimals)} ${symbol} to ${to}, which ${end}`;
-  return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, detail });
+  const parts = [{ to, amount }, ...shares2 ?? []].map((p) => `${formatDecimal(p.amount, decimals)} ${symbol} to ${p.to}`);
+  const detail = `a payment of ${parts.join(" and ")}, which ${end}`;
+  return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, ...shares2 && { shares: shares2 }, detail });
 }
 
 // packages/client/dist/sender.js
@@ -10560,8 +11507,8 @@ async function conflictWith(inquiry, record, isOfOtherKey) {
 function doubtIn(statuses, { reference }) {
   for (const status of statuses) {
     if (status.state === "unknown" && status.first !== void 0) {
-      const doubt = `they may have settled ${status.id}: ask an archive, and forget the reference "${reference}" only if they have not.`;
-      return incompleteError(status.node, status, doubt);
+      const doubt2 = `they may have settled ${status.id}: ask an archive, and forget the reference "${reference}" only if they have not.`;
+      return incompleteError(status.node, status, doubt2);
     }
   }
   return void 0;
@@ -10615,7 +11562,7 @@ var Survey = class _Survey {
   /** Returns the event of the repeated call. */
   repeat(plan) {
     const { intent } = this;
-    const hasOtherFee = (intent.kind === "pay" || intent.kind === "buy") && feeOf(this.inquiry.settings.network, intent.amount) !== (intent.fee ?? 0n);
+    const hasOtherFee = (intent.kind === "pay" || intent.kind === "buy") && feeOf(this.inquiry.settings.network, totalOf(intent)) !== (intent.fee ?? 0n);
     return { call: "repeat", renews: hasOtherFee ? [...this.renews(plan), "fee"] : this.renews(plan) };
   }
   /** Returns the error of an expired wish. */
@@ -10627,8 +11574,8 @@ var Survey = class _Survey {
   async doubt() {
     const { intent, inquiry } = this;
     const aged = doubtOfAge(inquiry.settings.network, this.record, this.now);
-    const doubt = doubtIn(this.statuses, this.record);
-    if (aged !== void 0 || doubt === void 0) {
+    const doubt2 = doubtIn(this.statuses, this.record);
+    if (aged !== void 0 || doubt2 === void 0) {
       return aged;
     }
     if (signingKey(intent) === intent.from) {
@@ -10637,10 +11584,10 @@ var Survey = class _Survey {
         return void 0;
       }
       if (intent.nonce <= nonces.floor) {
-        return doubt;
+        return doubt2;
       }
     }
-    return this.hasExpired && await this.isOutsideGaps() ? void 0 : doubt;
+    return this.hasExpired && await this.isOutsideGaps() ? void 0 : doubt2;
   }
   /** Submits the expired signatures. A node refuses one as `pruned` only if it lacks a height of its lifetime. */
   async isOutsideGaps() {
@@ -11118,7 +12065,15 @@ var Keeper = class {
 };
 
 // packages/client/dist/intents.js
-var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
+var optional = {
+  pay: ["from", "memo", "shares"],
+  ask: ["to", "memo", "quantity", "shares"],
+  buy: ["from"],
+  cancel: [],
+  issue: ["to", "royalty"],
+  session: [],
+  revoke: []
+};
 var sessionMembers = ["signer", "from", "reference", "renew", "key", "mint", "maxVolume", "actions", "lifetime"];
 var spreadMembers = ["id", "used", "expires", "confirmed", "revoke"];
 var maxAskDelay = 30n;
@@ -11129,6 +12084,7 @@ function describe(kind, from, signer, nonce, rest) {
   const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
   return `${kind} ${JSON.stringify(members, (_, v) => typeof v === "bigint" ? { bigint: `${v}` } : v)}`;
 }
+var splitMark = (kind, { shares: shares2, royalty }) => (kind === "issue" ? royalty : shares2) !== void 0 && ["pay", "ask", "issue"].includes(kind) ? { "": "split" } : {};
 function identify(kind, wish, given, isDerived) {
   const { renew = false, memo } = given;
   const reference = referenceIn(given);
@@ -11170,8 +12126,10 @@ var Intents = class {
   };
   pay = (w, options) => this.submit("pay", createPayIntent, w, options);
   /** Returns a `pay` for refunds, which runs a check once the nonce is chosen. */
-  payAfter = (check2) => (w, options) => this.submit("pay", createPayIntent, w, options, { check: check2, isRefund: true });
-  issue = (w, options) => this.submit("issue", createIssueIntent, w, options);
+  payAfter = (check2) => (w, options) => this.submit("pay", createPayIntent, w, options, { check: check2, isRefund: true, isDerived: true });
+  issue = (w, options) => this.submit("issue", createIssueIntent, w, options, {
+    lookUp: async ({ from, royalty }) => royalty && demandEntries(this.inquiry(options), from)
+  });
   ask = (w, options) => this.offer(w, options);
   async offer(w, options, isDerived = false) {
     const issued = intentIn(w.item);
@@ -11191,8 +12149,12 @@ var Intents = class {
       const parted = BigInt(quantity === void 0 ? await owner.beforeAsk(draft).catch(() => 0) : 0);
       least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
-    const create = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
-    const sent = await this.submit("ask", create, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options, { prepare, isDerived });
+    let royalty = 0n;
+    const lookUp = async ({ from: seller, item, mint }) => {
+      royalty = await royaltyDue(this.inquiry(options), { seller, item, mint });
+    };
+    const create = (network, input) => createAskIntent(network, { ...input, royalty, ...least > (input.created ?? least) && { created: least } });
+    const sent = await this.submit("ask", create, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options, { prepare, lookUp, isDerived });
     cheaper ??= await findCheaper(sent.signed);
     return cheaper.length === 0 ? sent : { ...sent, cheaper };
   }
@@ -11309,11 +12271,16 @@ var Intents = class {
       throw wrongArgument("ask", `it is of the kind ${old.kind}`);
     }
     const { item, quantity, to, memo, mint } = old;
-    const terms = { item, mint, amount: w.amount, lifetime: w.lifetime ?? Number(old.expires - old.created), ...quantity && { quantity }, ...to && { to }, ...memo && { memo } };
-    if (["item", "mint", "quantity", "to", "memo"].some((name) => name in w)) {
+    const unshared = { item, mint, amount: w.amount, lifetime: w.lifetime ?? Number(old.expires - old.created), ...quantity && { quantity }, ...to && { to }, ...memo && { memo } };
+    if (["item", "mint", "quantity", "to", "memo", "shares"].some((name) => name in w)) {
       throw wrongArgument("amount", "changePrice takes only signer, ask, amount and lifetime");
     }
-    const next = createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
+    const frame = { from: old.from, nonce: old.nonce, created: old.created };
+    const next = createAskIntent(network, { ...unshared, ...frame });
+    const { shares: shares2 } = withoutRoyalty(old);
+    const terms = { ...unshared, ...shares2 && { shares: scaleShares(shares2, old.amount, next.amount) } };
+    const royalty = await royaltyDue(this.inquiry(options), { seller: old.from, item, mint });
+    createAskIntent(network, { ...terms, ...frame, royalty });
     if (quantity === void 0 && await this.settings.store.get(await priceReference(this.settings, old)) === void 0) {
       await refuseUndercut(this.inquiry(options), next, (other) => (other.nonce - old.nonce) % nonceWindow === 0n);
     }
@@ -11464,7 +12431,13 @@ var Intents = class {
     const { signer, reference, renew, nonce, from: wallet2, ...rest } = w;
     const from = parseKey(wallet2 ?? signer.address);
     const { prepare, check: check2, isDerived = false, isRefund = false } = steps;
-    const wish = describe(kind, from, signer.address, nonce, rest);
+    const wish = describe(kind, from, signer.address, nonce, { ...rest, ...splitMark(kind, rest) });
+    const build = (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created });
+    const lookUp = async () => {
+      const draft = build(1n, 1n);
+      await (isSplit(draft) && demandShares(this.inquiry(options), kind === "issue" ? "royalty" : "shares"));
+      await steps.lookUp?.(draft);
+    };
     const send = () => this.wishes.submit({
       kind,
       signer,
@@ -11474,7 +12447,8 @@ var Intents = class {
       wish,
       isRefund,
       ...identify(kind, wish, { ...rest, reference, renew }, isDerived),
-      build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created }),
+      build,
+      lookUp: steps.lookUp || kind === "pay" && "shares" in rest ? lookUp : void 0,
       withdraw: (intent) => this.owner(signer, options).cancelAll([{ intent }]),
       release: nonce === void 0 ? (signatures) => this.release(signer, signatures, options) : void 0,
       prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft) : void 0
@@ -11510,7 +12484,7 @@ var Intents = class {
 var stepTimeout = 9e4;
 var leeway = 10;
 var maxSearched = 32;
-async function entryOf(client, wallet2, mint, options) {
+async function entryOf2(client, wallet2, mint, options) {
   return (await client.wallet(wallet2, options)).entries.find((e) => e.mint === mint.mint);
 }
 var fundsOf = (entry) => entry?.confirmed ?? entry?.spendable ?? 0n;
@@ -11596,7 +12570,7 @@ var Preparation = class {
         continue;
       }
       const i = status.state === "pending" && status.why?.code === "uncovered" ? status.intent : void 0;
-      const exceeds = (i?.kind === "pay" || i?.kind === "buy") && i.mint === this.mint.mint && i.amount + (i.fee ?? 0n) > funds;
+      const exceeds = (i?.kind === "pay" || i?.kind === "buy") && i.mint === this.mint.mint && totalOf(i) + (i.fee ?? 0n) > funds;
       if (exceeds && (key === void 0 || signingKey(i) === key)) {
         return id;
       }
@@ -11629,7 +12603,7 @@ var Preparation = class {
   /** Reports whether the balance covers the payment, and otherwise takes the next step. */
   async advanceFunds() {
     const { client, wallet: wallet2, mint, options } = this;
-    const counted2 = await entryOf(client, wallet2, mint, options);
+    const counted2 = await entryOf2(client, wallet2, mint, options);
     const missing = this.cost - fundsOf(counted2);
     if (missing <= 0n) {
       return true;
@@ -11722,7 +12696,7 @@ var Preparation = class {
 
 // packages/client/dist/charge.js
 async function charge(parts, wish, options) {
-  checkWish(parts.settings, wish, ["reference", "from", "memo", "lifetime"], options);
+  checkWish(parts.settings, wish, ["reference", "from", "memo", "lifetime", "shares"], options);
   demandReference("charge", wish);
   demandStore(parts.settings);
   const { network, store, shared, turns } = parts.settings;
@@ -11731,7 +12705,7 @@ async function charge(parts, wish, options) {
   await refuseInexact(new Inquiry(parts.settings, parts.nodes, parts.time, options?.signal), wish.reference, storedAs);
   const reference = storedAs(wish.reference);
   const mint = mintOf(network, wish.mint);
-  const amount = parseAmount(wish.amount, mint);
+  const { price: amount } = dividePrice(network, { ...wish, from });
   const inTurn = async () => {
     if (await store.get(reference) === void 0) {
       const missing = await shortfall(parts, from, mint, amount + feeOf(network, amount), options);
@@ -11752,7 +12726,7 @@ async function charge(parts, wish, options) {
   return parts.lock.run(reference, () => turns.guard.run(`charge ${reference}`, inTurn, options?.signal), options?.signal);
 }
 async function shortfall({ client, nodes }, wallet2, mint, cost, options) {
-  const missing = cost - fundsOf(await entryOf(client, wallet2, mint, options));
+  const missing = cost - fundsOf(await entryOf2(client, wallet2, mint, options));
   if (missing <= 0n || nodes.order().length < 2) {
     return missing;
   }
@@ -12028,7 +13002,7 @@ var Glance = class {
 
 // packages/client/dist/follow.js
 var everyNode = 4;
-var patience = 20;
+var patience3 = 20;
 var mostStreams = 1;
 var waitEnded = /* @__PURE__ */ new Error("the client no longer waits");
 function voids(status, earlier) {
@@ -12108,7 +13082,7 @@ var Follower = class {
     const given = patient && !wait && this.streams < mostStreams ? this.nodes.justGiven(id) : void 0;
     if (given?.kind === "pay") {
       yield* this.listen(id, members, given, signal);
-      streamFrom += patience;
+      streamFrom += patience3;
     }
     let final = false;
     let share;
@@ -12139,7 +13113,7 @@ var Follower = class {
       }
       if (!wait && !status?.successor && polls >= streamFrom && (status?.state === "pending" || status?.state === "accepted") && this.streams < mostStreams) {
         yield* this.listen(id, members, share, signal);
-        streamFrom = polls + patience;
+        streamFrom = polls + patience3;
       }
       try {
         await this.settings.clock.sleep(this.settings.pollInterval, signal);
@@ -12168,7 +13142,7 @@ var Follower = class {
       let told = "";
       let checked3 = clock.now();
       for (let next = read(); ; ) {
-        const news = clock.now() < checked3 + patience * pollInterval ? await this.orPause(next, ends2) : void 0;
+        const news = clock.now() < checked3 + patience3 * pollInterval ? await this.orPause(next, ends2) : void 0;
         if (news === void 0) {
           const status2 = await fetchStatus(this.settings, this.nodes, id, signal, { final: true, share, members });
           checked3 = clock.now();
@@ -12208,7 +13182,7 @@ var Follower = class {
   async orPause(news, signal) {
     const came = new AbortController();
     try {
-      const pause = this.settings.clock.sleep(patience * this.settings.pollInterval, anySignal(signal, came.signal));
+      const pause = this.settings.clock.sleep(patience3 * this.settings.pollInterval, anySignal(signal, came.signal));
       return await Promise.race([news, pause]);
     } finally {
       came.abort(waitEnded);
@@ -12229,29 +13203,44 @@ function refundMemo(id, reference) {
   return reference.trim() === "" ? wholeMemo(id) : `${stemOf(id)} ${tag}`;
 }
 var refusal = (id, detail) => new ParadoxError(PARADOX_ERROR__CLIENT__NOT_REFUNDABLE, { id, detail });
+function paidTo(payment, payee) {
+  const { id, intent } = payment;
+  if (intent.kind !== "pay") {
+    throw refusal(id, "it is not a payment");
+  }
+  const wallet2 = parseKey(payee ?? intent.to);
+  const part = wallet2 === intent.to ? intent.amount : shareOf(intent, wallet2);
+  if (part === 0n) {
+    throw refusal(id, `it has paid nothing to ${wallet2}, which from names as the wallet that refunds`);
+  }
+  return { ...payment, wallet: wallet2, part };
+}
+var shareReference = (memo, wallet2) => `${memo} by ${wallet2}`;
+var referenceOf = ({ wallet: wallet2, intent }, memo) => wallet2 === intent.to ? memo : shareReference(memo, wallet2);
+var isRefundBy = ({ id, wallet: wallet2, intent }, reference) => reference.startsWith(stemOf(id)) && (/ by (\w{32,44})$/.exec(reference)?.[1] ?? intent.to) === wallet2;
 function money({ network }, { intent }, base) {
   const { decimals, symbol } = mintOf(network, intent.mint);
   return `${formatDecimal(base, decimals)} ${symbol}`;
 }
 async function* findRefunds(settings, nodes, payment, signal, lookUp) {
-  const [wallet2, stem, seen] = [payment.intent.to, stemOf(payment.id), /* @__PURE__ */ new Set()];
+  const [wallet2, stem, seen] = [payment.wallet, stemOf(payment.id), /* @__PURE__ */ new Set()];
   const window = Math.ceil(Number(settings.file.params.max_wait_ms) / 1e3);
   const since = `${Math.max(1, Number(payment.accepted.header.time) - window - clockMargin2)}`;
   const query = new URLSearchParams({ kind: "pay", direction: "out", with: payment.from, since });
-  const doubt = `they may have a refund of ${payment.id}: ask an archive.`;
-  const wanted = (h) => h.textOr("memo", "").startsWith(stem);
-  const search2 = { wallet: wallet2, query, unsettled: true, wanted, doubt, node: lookUp?.only, isLookUp: lookUp !== void 0 };
+  const doubt2 = `they may have a refund of ${payment.id}: ask an archive.`;
+  const wanted = (h) => h.textOr("memo", "").startsWith(stem) && h.raw("leg") !== "share";
+  const search2 = { wallet: wallet2, query, unsettled: true, wanted, doubt: doubt2, node: lookUp?.only, isLookUp: lookUp !== void 0 };
   for await (const { id, node, state, intent } of searchHistory(settings, nodes, search2, signal)) {
     const alive = state !== "dropped" && state !== "unknown" && !seen.has(id);
     if (alive && intent?.kind === "pay" && intent.from === wallet2 && intent.to === payment.from && intent.memo?.startsWith(stem)) {
       seen.add(id);
-      yield { id, node, state, signed: intent, reference: intent.memo, resumed: true };
+      yield { id, node, state, signed: intent, reference: referenceOf(payment, intent.memo), resumed: true };
     }
   }
 }
 async function findRefund(settings, nodes, payment, signal) {
   for await (const found of findRefunds(settings, nodes, payment, signal, {})) {
-    if (found.reference === wholeMemo(payment.id)) {
+    if (found.signed.memo === wholeMemo(payment.id)) {
       return found;
     }
   }
@@ -12263,7 +13252,7 @@ async function listedRefunds(r, paid, memo, signal) {
   await searchHistories(r, async (only, ends2) => {
     for await (const found of findRefunds(settings, nodes, paid, ends2, { only })) {
       listed.set(found.id, found);
-      if (found.reference === memo) {
+      if (found.signed.memo === memo) {
         return true;
       }
     }
@@ -12277,20 +13266,20 @@ async function isUnderWay({ nodes, time }, other, signal) {
 async function judge(r, paid, memo, amount, signal, draft) {
   const { settings } = r;
   const listed = await listedRefunds(r, paid, memo, signal);
-  const same = listed.find((earlier) => earlier.reference === memo);
+  const same = listed.find((earlier) => earlier.signed.memo === memo);
   if (same !== void 0 && same.signed.amount !== amount) {
-    throw conflictError(settings.network, memo, same.id, same.signed, same.state);
+    throw conflictError(settings.network, same.reference, same.id, same.signed, same.state);
   }
   if (same !== void 0) {
     return { earlier: same };
   }
-  let left = listed.reduce((rest, earlier) => rest - earlier.signed.amount, paid.intent.amount);
+  let left = listed.reduce((rest, earlier) => rest - earlier.signed.amount, paid.part);
   if (amount > left) {
     throw refusal(paid.id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, left > 0n ? left : 0n)} that its other refunds leave`);
   }
-  const counted2 = [memo, ...listed.map((earlier) => earlier.reference)];
+  const counted2 = [referenceOf(paid, memo), ...listed.map((earlier) => earlier.reference)];
   const shared = await settings.shared?.refunds(stemOf(paid.id));
-  const isPart = ({ reference }) => reference.startsWith(stemOf(paid.id)) && !counted2.includes(reference);
+  const isPart = ({ reference }) => isRefundBy(paid, reference) && !counted2.includes(reference);
   const stored = (shared?.records ?? await settings.store.active([stemOf(paid.id)], (damaged) => !damaged.named || isPart(damaged))).filter(isPart);
   for (const record of stored) {
     const other = parseIntentText(settings.network, record.text);
@@ -12311,10 +13300,10 @@ async function judge(r, paid, memo, amount, signal, draft) {
   return { turn: shared?.turn, rivals: draft !== void 0 || fitsBeside ? [] : others };
 }
 async function demandName({ settings }, paid, memo, amount) {
-  if (memo !== wholeMemo(paid.id) || amount === paid.intent.amount) {
+  if (memo !== wholeMemo(paid.id) || amount === paid.part) {
     return;
   }
-  const stored = await settings.store.get(memo);
+  const stored = await settings.store.get(referenceOf(paid, memo));
   if (stored === void 0 || !isSigned(stored)) {
     const corrected = "refund(payment, { signer, amount, reference: 'return 7' })";
     throw wrongArgument("reference", `a partial refund needs one to tell a retry from a further part, so nothing is signed: ${corrected}`);
@@ -12336,7 +13325,8 @@ async function submit(r, paid, memo, amount, { signer, signal }) {
     return verdict.turn;
   };
   const { intent } = paid;
-  const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: "unpaid" };
+  const reference = referenceOf(paid, memo);
+  const wish = { signer, from: paid.wallet, to: intent.from, mint: intent.mint, amount, memo, reference, renew: "unpaid" };
   try {
     await retrying(r.settings.shared, check2, signal);
     return await r.payAfter(check2)(wish, { signal });
@@ -12344,28 +13334,45 @@ async function submit(r, paid, memo, amount, { signer, signal }) {
     if (error === found) {
       return earlier;
     }
-    const record = r.settings.shared ? void 0 : await r.settings.store.get(memo);
+    const record = r.settings.shared ? void 0 : await r.settings.store.get(reference);
     if (record !== void 0 && !isSigned(record)) {
-      await r.settings.store.delete(memo);
+      await r.settings.store.delete(reference);
     }
     throw error;
   }
 }
-async function keptRefund({ settings, nodes }, memo, { amount, signal }) {
-  const id = (await settings.store.get(memo))?.receipt?.id;
+async function keptRefund({ settings, nodes }, memo, { from, amount, signal }) {
+  const ofShare = from === void 0 ? void 0 : await settings.store.get(shareReference(memo, from));
+  const { reference = memo, receipt } = ofShare ?? await settings.store.get(memo) ?? {};
+  const id = receipt?.id;
   const status = id && await fetchOffer(settings, nodes, id, signal);
-  if (status?.state !== "settled" || status.intent?.kind !== "pay") {
+  if (status?.state !== "settled" || status.intent?.kind !== "pay" || status.intent.from !== (from ?? status.intent.from)) {
     return void 0;
   }
   const { node, state, intent: signed } = status;
   if (amount !== void 0 && parseAmount(amount, mintOf(settings.network, signed.mint)) !== signed.amount) {
-    throw conflictError(settings.network, memo, status.id, signed, state);
+    throw conflictError(settings.network, reference, status.id, signed, state);
   }
-  return { id: status.id, node, state, signed, reference: memo, resumed: true };
+  return { id: status.id, node, state, signed, reference, resumed: true };
+}
+async function otherPayees({ settings, nodes }, paid, signal) {
+  const wallets = [paid.intent, ...paid.intent.shares ?? []].map(({ to }) => to).filter((to) => to !== paid.wallet);
+  return Promise.all(wallets.map(async (wallet2) => {
+    const other = paidTo(paid, wallet2);
+    let holds2 = other.part;
+    try {
+      for await (const { signed } of findRefunds(settings, nodes, other, signal)) {
+        holds2 -= signed.amount < holds2 ? signed.amount : holds2;
+      }
+      return { wallet: wallet2, part: other.part, holds: holds2 };
+    } catch {
+      return { wallet: wallet2, part: other.part };
+    }
+  }));
 }
 async function refund(r, payment, options) {
   const { settings, nodes } = r;
-  checkWish(settings, options, ["amount", "reference"]);
+  checkWish(settings, options, ["amount", "reference", "from"]);
   demandStore(settings);
   const id = idOf(settings.network, payment);
   await refuseInexact(new Inquiry(settings, nodes, r.time, options.signal), options.reference, (text3) => refundMemo(id, text3));
@@ -12379,14 +13386,68 @@ async function refund(r, payment, options) {
   if (status.state !== "settled" || intent?.kind !== "pay") {
     throw refusal(id, status.state === "settled" ? "it is not a payment" : `it is ${status.state}, not settled`);
   }
-  const paid = { id, from: intent.from, intent, accepted: status.accepted };
-  const amount = options.amount === void 0 ? intent.amount : parseAmount(options.amount, mintOf(settings.network, intent.mint));
-  if (amount > intent.amount) {
-    throw refusal(id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, intent.amount)} that it paid`);
+  if (options.from === void 0 && shareOf(intent, options.signer.address) > 0n) {
+    throw wrongArgument("from", "the signer has a share of the payment, so from must name the wallet that refunds");
+  }
+  const paid = paidTo({ id, from: intent.from, intent, accepted: status.accepted }, options.from);
+  const amount = options.amount === void 0 ? paid.part : parseAmount(options.amount, mintOf(settings.network, intent.mint));
+  if (amount > paid.part) {
+    throw refusal(id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, paid.part)} that it paid${intent.shares ? " this payee" : ""}`);
   }
   const inTurn = () => submit({ ...r, began: settings.clock.now() }, paid, memo, amount, options);
-  return r.lock.run(id, () => settings.turns.guard.run(`refunds ${id}`, inTurn, options.signal), options.signal);
+  const made = await r.lock.run(id, () => settings.turns.guard.run(`refunds ${id}`, inTurn, options.signal), options.signal);
+  return intent.shares ? { ...made, others: await otherPayees(r, paid, options.signal) } : made;
 }
+
+// packages/client/dist/shares.js
+var doubt = "they may have further shares: ask an archive, or search with `since`.";
+async function sourceOf(settings, nodes, intent, signal) {
+  if (intent.kind === "pay") {
+    return { kind: "pay", intent };
+  }
+  const status = await fetchStatus(settings, nodes, intent.ask, signal, { final: true }).catch(keepUnreadable);
+  if (isUnreadable(status)) {
+    return status;
+  }
+  if (status.state === "unknown" && status.first !== void 0) {
+    return incompleteError(status.node, status, doubt);
+  }
+  return status.intent?.kind === "ask" ? { kind: "buy", intent, ask: status.intent } : void 0;
+}
+async function* findShares(settings, nodes, filter, signal) {
+  const { to, memo } = filter;
+  const mint = filter.mint === void 0 ? void 0 : mintOf(settings.network, filter.mint).mint;
+  const query = queryOf(filter, {});
+  const wanted = (row) => row.raw("leg") === "share" && row.raw("direction") === "in" && !(mint !== void 0 && lacksMint(settings.network, row.raw("mint")));
+  const seen = /* @__PURE__ */ new Set();
+  let missing;
+  const deniesOne = () => memo !== void 0 && seen.size === 0;
+  const search2 = { wallet: to, query, unsettled: false, wanted, doubt, isLookUp: false, deniesOne };
+  for await (const status of searchHistory(settings, nodes, search2, signal)) {
+    const { id, intent } = status;
+    if (status.state !== "settled" || intent?.kind !== "pay" && intent?.kind !== "buy" || seen.has(id)) {
+      continue;
+    }
+    const isSelected = (mint ?? intent.mint) === intent.mint && (memo === void 0 || memoOf(intent) === memo);
+    if (!isSelected || await isBackdated(nodes, status.accepted, query, signal)) {
+      continue;
+    }
+    const source = await sourceOf(settings, nodes, intent, signal);
+    if (source === void 0 || source instanceof Error) {
+      missing ??= source;
+      continue;
+    }
+    const amount = shareOf(source.kind === "buy" ? source.ask : source.intent, to);
+    if (amount > 0n) {
+      seen.add(id);
+      yield { id, from: intent.from, to, mint: intent.mint, amount, accepted: status.accepted, ...source };
+    }
+  }
+  if (missing !== void 0) {
+    throw missing;
+  }
+}
+var memoOf = (intent) => intent.kind === "pay" ? intent.memo : void 0;
 
 // packages/client/dist/time.js
 var tolerated = 20;
@@ -12435,597 +13496,6 @@ var NetworkTime = class {
       this.nodes.clockOffset = offset;
     }
     return BigInt(Math.floor(clock.now() / 1e3 + this.read.offset));
-  }
-};
-
-// packages/client/dist/clusters.js
-var chains = {
-  "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d": "solana:mainnet",
-  EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG: "solana:devnet",
-  "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY": "solana:testnet"
-};
-var chainOf = ({ file }) => chains[file.cluster] ?? "solana:localnet";
-function markIfMainnetOnly(walletName, signTransaction2) {
-  return walletName.startsWith("MetaMask") ? Object.assign(signTransaction2, { mainnetOnly: true }) : signTransaction2;
-}
-var isMainnetOnly = ({ signTransaction: signTransaction2 }) => "mainnetOnly" in Object(signTransaction2);
-function sendsItself(signer, network) {
-  const mustSwitch = isMainnetOnly(signer) && ["solana:devnet", "solana:testnet"].includes(chainOf(network));
-  return signer.signAndSendTransaction !== void 0 && (signer.signTransaction === void 0 || mustSwitch);
-}
-function refusesCluster(signer, network) {
-  return isMainnetOnly(signer) && chainOf(network) === "solana:localnet";
-}
-
-// packages/client/dist/decimals.js
-async function checkDecimals(file, nodes, mint, signal) {
-  const added = file.amendments?.find((a) => a.mint?.mint === mint)?.mint;
-  if (added === void 0) {
-    return;
-  }
-  const read = (a) => a.objects("mints").filter((m) => m.text("mint") === mint).map((m) => m.number("decimals"));
-  const told = (await nodes.askAll({ path: "/api/network", signal }, read)).flatMap(({ answer }) => answer);
-  if (told.length === 0 || told.some((decimals) => decimals !== added.decimals)) {
-    const cause = `the nodes do not confirm the mint ${mint} with the file's ${added.decimals} decimals`;
-    const detail = `${cause}; get the file again with \`paradox network update\``;
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "network", detail });
-  }
-}
-
-// packages/client/dist/relay.js
-var patience2 = 9e4;
-var resendEvery = 2e3;
-var witnesses = 2;
-var unseen = { state: "unseen", detail: "", expired: false };
-var readProgress2 = (a) => ({ node: a.node, state: a.text("state"), detail: a.textOr("detail", ""), expired: a.raw("expired") === true });
-var hasLanded = ({ state }) => state === "confirmed" || state === "finalized";
-var readSignature = (a) => a.text("signature");
-function causesOf(error) {
-  const cause = error instanceof Error ? error.cause : void 0;
-  return cause instanceof AggregateError ? cause.errors : [error];
-}
-function refusedForGood(error) {
-  return isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status < 500 && ![408, 429].includes(error.context.status);
-}
-function turnedAway(error) {
-  return causesOf(error).every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== "" && e.context.status !== 500);
-}
-var Relay = class {
-  settings;
-  nodes;
-  transaction;
-  builder;
-  signal;
-  /** Whether the transaction may have gone out. From then on, only the chain can say that it failed. */
-  out = false;
-  /** Whether a node has last called the transaction expired. That is enough to offer a higher fee, but not to sign again. */
-  overdue = false;
-  signature;
-  began;
-  refusal;
-  // Whether the last poll has found one node that shows a success, and no other that answers.
-  wasAlone = false;
-  /**
-   * `builder` is the node that drafted the transaction. It is asked first, because only it knows when the draft expires.
-   * Of a transaction that its wallet has sent, only the signature is given.
-   */
-  constructor(settings, nodes, transaction, builder, signal) {
-    this.settings = settings;
-    this.nodes = nodes;
-    this.transaction = transaction;
-    this.builder = builder;
-    this.signal = signal;
-    this.began = settings.clock.now();
-    if (typeof transaction === "string") {
-      this.signature = transaction;
-      this.out = true;
-      return;
-    }
-    const at = transaction[0] === 2 && transaction.subarray(1, 65).every((b) => b === 0) ? 65 : 1;
-    this.signature = signatureFromBytes(transaction.slice(at, at + 64));
-  }
-  /** Gives the signature once the chain has confirmed the transaction. */
-  async confirm() {
-    const { clock, pollInterval } = this.settings;
-    let sendAt = 0;
-    for (const end = clock.now() + patience2; clock.now() < end; await clock.sleep(pollInterval, this.signal)) {
-      let refused2 = false;
-      if (typeof this.transaction !== "string" && clock.now() >= sendAt) {
-        refused2 = await this.send(this.transaction);
-        sendAt = clock.now() + resendEvery;
-      }
-      const { state, detail, expired } = await this.progress();
-      const { signature } = this;
-      if (state === "confirmed" || state === "finalized") {
-        return signature;
-      }
-      if (state === "failed") {
-        throw expired ? new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, { signature }) : new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, { signature, detail });
-      }
-      this.out ||= state !== "unseen";
-      if (refused2 && !this.out) {
-        break;
-      }
-    }
-    throw this.out ? new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, { signature: this.signature }) : this.refusal;
-  }
-  /** Sends the transaction, and reports whether it was refused for good. */
-  async send(transaction) {
-    const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...transaction)) }));
-    const question = { path: "/api/vault/transactions", body, contentType: "application/json", first: this.builder, deniable: true, signal: this.signal };
-    try {
-      await (this.out ? this.nodes.askAll(question, readSignature) : this.nodes.ask(question, readSignature));
-      this.out = true;
-      return false;
-    } catch (error) {
-      throwIfAborted2(this.signal);
-      const problem2 = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) ? error.context : void 0;
-      this.out ||= !turnedAway(error) || problem2 !== void 0 && problem2.node !== this.builder;
-      this.refusal = error;
-      if (!refusedForGood(error)) {
-        return false;
-      }
-      this.out ||= this.settings.nodes.length >= witnesses && !await this.othersRefuse(question);
-      return true;
-    }
-  }
-  /**
-   * Gives a refused transaction to every node, because the one that refused it may have passed it on. Reports whether
-   * two of them refuse it, and none accepts it.
-   */
-  async othersRefuse(question) {
-    try {
-      await this.nodes.askAll(question, readSignature);
-      return false;
-    } catch (error) {
-      throwIfAborted2(this.signal);
-      return causesOf(error).filter(refusedForGood).length >= witnesses;
-    }
-  }
-  /**
-   * Asks how far the transaction has come. People sign again after a failure, so of several nodes two must report it,
-   * and none may show the transaction succeeding. A success needs a second node too, unless all are down but a builder that denies it.
-   */
-  async progress() {
-    const question = { path: `/api/vault/transactions/${this.signature}`, first: this.builder, signal: this.signal };
-    try {
-      const [told, second] = await Promise.all([this.nodes.ask(question, readProgress2), this.nodes.secondOpinion(question, readProgress2)]);
-      this.overdue = told.expired;
-      const isSeconded = second !== void 0 && second.node !== told.node && hasLanded(second);
-      if (told.state !== "failed" && hasLanded(told) === isSeconded || this.settings.nodes.length < witnesses) {
-        return told;
-      }
-      const began = this.settings.clock.now();
-      const all = (await this.nodes.askAll(question, readProgress2)).map(({ answer }) => answer);
-      const landed = all.filter(hasLanded);
-      const failed = all.filter(({ state, expired }) => state === "failed" && expired === told.expired);
-      const onlyBuilderDenies = told.state === "failed" && all.length <= witnesses;
-      const isAlone = all.length === 1 && landed.length === 1;
-      const mayStandAlone = landed.length === 1 && (onlyBuilderDenies || isAlone && this.wasAlone);
-      this.wasAlone = isAlone;
-      if (landed.length >= witnesses || mayStandAlone && !await this.nodes.slowBeside(landed[0].node, began, this.signal, this.began)) {
-        return landed[0];
-      }
-      const isShown = all.some(({ state }) => state !== "failed" && state !== "unseen");
-      this.out ||= isShown;
-      return !isShown && failed.length >= witnesses ? failed[0] : unseen;
-    } catch {
-      throwIfAborted2(this.signal);
-      return unseen;
-    }
-  }
-};
-
-// packages/client/dist/sponsored.js
-var [sponsorAt, walletAt, messageAt] = [1, 65, 129];
-async function cosign(feePayer, signed, wait, signal) {
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(new Error(`it did not answer within ${wait} ms`)), wait);
-  try {
-    const answer = await abortable(feePayer.signTransaction(Uint8Array.from(signed)), anySignal(signal, late.signal));
-    const cosigned = Uint8Array.from(signed);
-    cosigned.set(answer.subarray(sponsorAt, walletAt), sponsorAt);
-    if (!verifySignature(parseKey(feePayer.address), cosigned.subarray(messageAt), cosigned.subarray(sponsorAt, walletAt))) {
-      throw new Error("its signature does not hold over what the wallet signed");
-    }
-    return cosigned;
-  } catch (cause) {
-    const detail = cause instanceof Error ? cause.message : String(cause);
-    throw new ParadoxError(PARADOX_ERROR__SIGNER__NOT_SPONSORED, { sponsor: feePayer.address, detail }, { cause });
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-// packages/client/dist/vault.js
-var defaultMaxPriorityFee = 100000n;
-var patience3 = 9e4;
-var openingMemory = 6e5;
-var openLanes = 4;
-var pageFilled = (error) => isParadoxError(error) && "detail" in error.context && error.context.detail.includes("vault error 6010");
-var lacksState = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.code === "not_ready";
-var everything = 2n ** 64n - 1n;
-var standing = 2n ** 63n - 1n;
-var heldUpPause = 1e3;
-var staleWait = 15e3;
-var promptly = 2e4;
-var briefly = 3e3;
-var staleAfter = 140;
-var json = "application/json";
-var asBytes = (text3) => Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
-var bodyOf = (value) => new TextEncoder().encode(JSON.stringify(value));
-async function fetchVaultWallet(nodes, key, signal) {
-  return nodes.ask({ path: `/api/vault/wallets/${key}`, signal }, (a) => ({
-    lamports: a.amount("lamports"),
-    mints: a.objects("mints").map((m) => ({ mint: m.key("mint"), symbol: m.text("symbol"), tokens: m.amount("tokens"), entry: readEntry(m), withdrawal: readWithdrawal(m) })),
-    ...a.raw("of_vault") === true && { ofVault: true },
-    ...a.raw("of_multisig") === true && { ofMultisig: true },
-    ...a.has("multisig_vault") && isSquadsVault(a.key("multisig_vault"), key) && { multisigVault: a.key("multisig_vault") },
-    ...a.has("unfinished") && { unfinished: { time: a.object("unfinished").number("time"), now: a.object("unfinished").number("now") } }
-  }));
-}
-async function fetchVaultItems(nodes, key, signal) {
-  return nodes.ask({ path: `/api/vault/wallets/${key}/items`, signal }, (a) => a.objects("items").map((i) => ({ mint: i.key("mint"), item: i.text("item"), name: i.textOr("name", ""), inVault: i.raw("in_vault") === true, withdrawal: readWithdrawal(i) })));
-}
-function readEntry(of) {
-  if (!of.has("entry")) {
-    return void 0;
-  }
-  const a = of.object("entry");
-  const is = (name) => a.has(name) && a.raw(name) === true;
-  return {
-    number: a.number("number"),
-    holds: a.amount("holds"),
-    payer: a.key("payer"),
-    rent: a.amount("rent"),
-    closing: is("closing"),
-    ready: is("ready"),
-    ...is("receive_only") && { receiveOnly: true }
-  };
-}
-function readWithdrawal(of) {
-  if (!of.has("withdrawal")) {
-    return void 0;
-  }
-  const a = of.object("withdrawal");
-  const time = (name) => a.has(name) ? a.number(name) : 0;
-  return {
-    amount: a.amount("amount"),
-    ready: a.raw("ready") === true,
-    expected: time("expected"),
-    time: time("time"),
-    now: a.number("now"),
-    ...a.raw("acknowledged") === true && { acknowledged: true }
-  };
-}
-function allowance({ signer, maxPriorityFee = defaultMaxPriorityFee, wrap, feePayer }) {
-  if (typeof maxPriorityFee !== "bigint" || maxPriorityFee < 0n || maxPriorityFee > everything) {
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "maxPriorityFee", detail: "give lamports as a bigint, such as 100000n" });
-  }
-  if (feePayer !== void 0 && typeof feePayer.signTransaction !== "function") {
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "feePayer", detail: "give an object with address and signTransaction" });
-  }
-  return { maxPriorityFee, wrap, feePayer: feePayer === void 0 || feePayer.address === signer.address ? void 0 : parseKey(feePayer.address) };
-}
-var costOf = ({ move, cost, transaction, maxPriorityFee = 0n }) => ({ move, cost, priorityFee: priorityFeeOf(transaction), maxPriorityFee });
-var entryOf2 = ({ owner, wallet: wallet2, mint }) => `${owner ?? wallet2}/${mint}`;
-var secondOpening = ({ node }) => new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: "/api/vault/drafts", detail: "the entry is open, but the node drafts another opening" });
-function showsRequest(funds, requested) {
-  const shown = funds?.withdrawal?.amount;
-  return shown !== void 0 && (shown === requested || shown < requested && shown >= (funds?.entry?.holds ?? 0n));
-}
-var renewing = (made, renew) => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
-var addsUpIfHeld = ({ move, item, feePayer, renew = standing }) => feePayer !== void 0 && !item && (move === "deposit" || renew < standing);
-var Vault = class {
-  settings;
-  nodes;
-  beforeItem;
-  /** The number of transactions in a row that went out and expired. A node doubles its price for each. */
-  expired = 0;
-  lanes = new Lock();
-  openings = 0;
-  /** The times at which openings have landed whose entries the nodes do not show yet, by owner and mint. */
-  unseen = /* @__PURE__ */ new Map();
-  constructor(settings, nodes, beforeItem) {
-    this.settings = settings;
-    this.nodes = nodes;
-    this.beforeItem = beforeItem;
-  }
-  /** Makes a move and gives the transaction's signature once the chain has confirmed it. A first deposit has the wallet sign twice: it opens the entry first. */
-  async make(move, wish, signal) {
-    const expected = this.expected(move, wish);
-    let opened = false;
-    const next = async () => {
-      const made2 = await this.next(expected, signal);
-      if (opened && made2?.move === "open") {
-        throw secondOpening(made2);
-      }
-      return made2;
-    };
-    const step = async () => {
-      let first = await next();
-      if (move === "deposit" && expected.item) {
-        const drafted = this.settings.clock.now();
-        await this.beforeItem(wish.signer, `${"1".repeat(32)}/${expected.mint}`, signal);
-        first = this.settings.clock.now() - drafted < briefly ? first : await next();
-      }
-      return first === void 0 ? [void 0, ""] : this.land(wish, first, next, signal);
-    };
-    const [made, signature] = await step();
-    if (made?.move !== "open") {
-      return signature;
-    }
-    opened = true;
-    this.noteOpening(made);
-    try {
-      await this.untilOpen(wish.signer.address, expected.mint, signal);
-      return (await step())[1];
-    } catch (error) {
-      if (isParadoxError(error)) {
-        error.message += `; already landed: transaction ${signature}, which opened the entry`;
-      }
-      throw error;
-    }
-  }
-  /** Remembers an opening that has landed, and forgets old ones. */
-  noteOpening(made) {
-    const now = this.settings.clock.now();
-    for (const [entry, time] of this.unseen) {
-      if (now - time >= openingMemory) {
-        this.unseen.delete(entry);
-      }
-    }
-    this.unseen.set(entryOf2(made), now);
-  }
-  /** Returns the next transaction of a move, or nothing for a request that stands already. */
-  async next(expected, signal, staleFor = 0) {
-    const { move, item } = expected;
-    if (move === "deposit" && !item) {
-      await checkDecimals(this.settings.file, this.nodes, expected.mint, signal);
-    }
-    const made = await this.draft(expected, signal);
-    if (move === "request" && made.requested === (made.amount ?? 1n)) {
-      return void 0;
-    }
-    if (move === "request" && !item) {
-      return this.replacing(made, expected, staleFor, signal);
-    }
-    return move === "withdraw" && !item && await this.isReceiveOnly(made, signal) ? renewing(made, standing) : made;
-  }
-  /** Returns the draft that replaces an earlier request. It withdraws what that one protects, unless less is requested now. */
-  async replacing(made, expected, staleFor, signal) {
-    const { wallet: wallet2, mint, amount = 0n, requested, settled = [] } = made;
-    const endless = amount === everything || amount === standing;
-    if (!endless && await this.isReceiveOnly(made, signal)) {
-      const detail = "the entry is receive-only, so all of it is requested; withdraw it, or cancel that request first";
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "amount", detail });
-    }
-    if (![requested ?? 0n, ...settled].some((earlier) => earlier > 0n && (endless || earlier < amount))) {
-      return made;
-    }
-    for (let waited = 0; ; waited += heldUpPause) {
-      const funds = (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint);
-      const earlier = funds?.withdrawal;
-      if (requested && !showsRequest(funds, requested)) {
-        if (staleFor >= staleWait) {
-          const answers = [{ node: made.node, answer: `${requested} in its draft, and ${earlier?.amount ?? 0n} in the wallet's funds` }];
-          throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `what ${wallet2} has requested`, answers });
-        }
-        await this.settings.clock.sleep(heldUpPause, signal);
-        return this.next(expected, signal, staleFor + heldUpPause);
-      }
-      if (!earlier?.amount || !earlier.acknowledged || earlier.amount >= amount) {
-        return waited === 0 ? made : this.draft(expected, signal);
-      }
-      if (earlier.ready || waited >= patience3) {
-        const withdrawal = await this.draft({ ...expected, move: "withdraw", amount: void 0 }, signal);
-        return renewing(withdrawal, endless ? amount : amount - earlier.amount);
-      }
-      await this.settings.clock.sleep(heldUpPause, signal);
-    }
-  }
-  /** Reports whether any node knows the entry of a draft as receive-only. One that hid it would end the protection. */
-  async isReceiveOnly({ wallet: wallet2, mint, requested, settled = [] }, signal) {
-    if (requested === standing || !settled.includes(standing)) {
-      return requested === standing;
-    }
-    const shows = (a) => a.objects("mints").some((m) => m.text("mint") === mint && readEntry(m)?.receiveOnly);
-    return (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, shows)).some((t) => t.answer);
-  }
-  expected(move, wish) {
-    checkWish(this.settings, wish, ["feePayer", "maxPriorityFee"]);
-    const wallet2 = wish.signer.address;
-    if ("item" in wish) {
-      return { ...allowance(wish), move, wallet: wallet2, mint: parseKey(wish.item.replace(/^1{32}\//, "")), item: true };
-    }
-    const mint = mintOf(this.settings.network, wish.mint);
-    const { amount } = wish;
-    if (amount === void 0 && (move === "deposit" || move === "request")) {
-      throw wrongArgument("amount", "it is missing");
-    }
-    return { ...allowance(wish), move, wallet: wallet2, mint: mint.mint, amount: amount === void 0 || amount === everything || amount === standing ? amount : parseAmount(amount, mint) };
-  }
-  /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
-  async open(wish, signal) {
-    const expected = this.opening(wish);
-    throwIfAborted2(signal);
-    const next = () => this.draft(expected, signal);
-    const attempt = async () => {
-      const [made, signature2] = await this.land(wish, await next(), next, signal);
-      this.noteOpening(made);
-      return signature2;
-    };
-    const run = this.lanes.run(`${this.openings++ % openLanes}`, () => attempt().catch((e) => pageFilled(e) ? attempt() : Promise.reject(e)));
-    const signature = await abortable(run, signal);
-    await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal).catch(() => throwIfAborted2(signal));
-    return signature;
-  }
-  /** Tells whether a wallet can be paid in a mint: it has an entry, and is not closing it. */
-  async hasEntry(wallet2, mint, signal) {
-    const { mint: key } = mintOf(this.settings.network, mint);
-    const stays = (e) => e.number("number") === 0 || e.amount("requested") !== everything;
-    return this.nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("entries").some((e) => e.text("mint") === key && stays(e)));
-  }
-  /** Asks a node what opening an entry costs at most, in lamports. Throws where it cannot be opened: it is open already, or the signer has too little SOL. */
-  async openingCost(wish, signal) {
-    return (await this.draft(this.opening(wish), signal)).cost;
-  }
-  opening(wish) {
-    checkWish(this.settings, wish, ["owner", "feePayer", "maxPriorityFee"]);
-    const { signer, mint, owner } = wish;
-    return { ...allowance(wish), move: "open", wallet: signer.address, mint: mintOf(this.settings.network, mint).mint, owner: parseKey(owner ?? signer.address) };
-  }
-  /** Has a node build the next transaction and checks that it does what is expected. */
-  async draft(expected, signal) {
-    const { move, wallet: wallet2, mint, item, owner, amount, maxPriorityFee, wrap, feePayer } = expected;
-    const body = bodyOf({ move, wallet: wallet2, mint, ...item && { item }, ...owner !== void 0 && { owner }, ...amount !== void 0 && { amount: `${amount}` } });
-    const query = `max_priority_fee=${maxPriorityFee}${this.expired > 0 ? `&expired=${this.expired}` : ""}${wrap && mint === wrappedSol ? "&wrap=true" : ""}`;
-    const path2 = `/api/vault/drafts?extended=true&${query}${feePayer === void 0 ? "" : `&fee_payer=${feePayer}`}`;
-    const made = await this.nodes.ask({ path: path2, body, contentType: json, signal }, async (a) => {
-      const opens = move === "open" || move === "deposit" && a.text("move") === "open";
-      const next = item ? expected : opens ? { ...expected, move: "open", amount: void 0 } : { ...expected, entry: a.number("entry") };
-      const transaction = asBytes(a.text("transaction"));
-      const fault = vaultTransactionFault(this.settings.file, transaction, { ...next, extended: true });
-      if (fault !== void 0) {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
-      }
-      const requested = move === "request" || move === "withdraw" ? a.amount("requested") : void 0;
-      const valid = a.number("last_valid_height");
-      return { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node, valid, requested };
-    });
-    if (made.entry !== void 0) {
-      this.unseen.delete(entryOf2(made));
-    } else if (made.move === "open" && this.settings.clock.now() - (this.unseen.get(entryOf2(made)) ?? -Infinity) < openingMemory) {
-      throw secondOpening(made);
-    }
-    return made.entry === void 0 ? made : { ...made, settled: await this.agreeOnEntry(made, signal) };
-  }
-  /**
-   * Has every node that answers name the wallet's entry: a deposit into the entry of another wallet is lost. The program checks the owner
-   * of the other moves, so for those a node abstains if it knows no entry, or is not synced: its entry may have been closed since.
-   * Returns what the nodes show as requested.
-   */
-  async agreeOnEntry(made, signal) {
-    const { move, wallet: wallet2, mint, entry } = made;
-    const mayAbstain = move !== "deposit";
-    const read = async (a) => {
-      const own = a.objects("entries").find((e) => e.text("mint") === mint);
-      const number = own?.number("number");
-      const abstains = mayAbstain && number !== entry && (number === void 0 || await this.isUnsynced(a.node, signal));
-      return { number, abstains, requested: !abstains && own?.has("requested") ? own.amount("requested") : 0n };
-    };
-    const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, read).catch((error) => mayAbstain && causesOf(error).some(lacksState) ? [] : Promise.reject(error));
-    throwIfAborted2(signal);
-    if (told.some(({ answer }) => answer.number !== entry && !answer.abstains)) {
-      const answers = told.map(({ node, answer: { number } }) => ({ node, answer: number === void 0 ? "none yet" : `entry ${number}` }));
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the entry of ${wallet2} in the vault, said to be ${entry}`, answers });
-    }
-    const hasToldInDraft = (node) => node === made.node && made.requested !== void 0;
-    const mayKnowMore = told.length === 0 || told.some((t) => t.answer.abstains && !hasToldInDraft(t.node));
-    return [...told.map((t) => t.answer.requested), ...mayKnowMore ? await this.requestedOnChain(made, signal) : []];
-  }
-  /** Reports whether a node says that it is not synced. */
-  async isUnsynced(node, signal) {
-    return this.nodes.ask({ path: "/api/status", only: node, signal }, (a) => a.raw("synced") === false).catch(() => false);
-  }
-  /** Returns what the chain shows each node as requested from the entry of a draft. */
-  async requestedOnChain({ wallet: wallet2, mint }, signal) {
-    const read = (a) => a.objects("mints").filter((m) => m.text("mint") === mint).map((m) => readEntry(m)?.receiveOnly ? standing : readWithdrawal(m)?.amount ?? 0n);
-    const told = await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, read).catch(() => []);
-    throwIfAborted2(signal);
-    return told.flatMap((t) => t.answer);
-  }
-  /** Has a draft signed and sent, and gives the draft that the chain has confirmed, with its signature. */
-  async land(wish, first, next, signal) {
-    const { signer } = wish;
-    if (!sendsItself(signer, this.settings) || first.feePayer !== void 0) {
-      const [made, signed] = await this.signInTime(wish, first, next, signal);
-      return [made, await this.send(wish, made, signed, signal)];
-    }
-    await wish.onDraft?.(costOf(first));
-    throwIfAborted2(signal);
-    const signature = await signer.signAndSendTransaction(first.transaction.slice(), { chain: chainOf(this.settings) });
-    return [first, await new Relay(this.settings, this.nodes, signatureFromBytes(signature), first.node, signal).confirm()];
-  }
-  async sign(signer, { transaction, ...expected }, signal) {
-    if (signer.signTransaction === void 0) {
-      throw new ParadoxError(PARADOX_ERROR__SIGNER__FEATURE_MISSING, { wallet: signer.address, feature: "solana:signTransaction" });
-    }
-    const signed = await signer.signTransaction(transaction.slice(), { chain: chainOf(this.settings) });
-    throwIfAborted2(signal);
-    if (vaultTransactionFault(this.settings.file, signed, expected, true) !== void 0) {
-      throw new ParadoxError(PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, { wallet: signer.address });
-    }
-    return signed;
-  }
-  /**
-   * Has a draft signed. If it has expired meanwhile, the wallet is asked once more, for the next one. The first signature
-   * has not left the client then, so it moves nothing, whatever a node or a sponsor says.
-   */
-  async signInTime(wish, made, next, signal) {
-    const { clock } = this.settings;
-    for (let again = false; ; again = true) {
-      const { valid, feePayer } = made;
-      const asked = clock.now();
-      await wish.onDraft?.({ ...costOf(made), ...again && { again } });
-      const signed = await this.sign(wish.signer, made, signal);
-      if (clock.now() - asked < promptly || again && feePayer === void 0) {
-        return [made, signed];
-      }
-      const fresh = await next().catch(() => throwIfAborted2(signal));
-      if (fresh === void 0 || fresh.valid - valid < staleAfter) {
-        return [made, signed];
-      }
-      if (again) {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, { signature: signatureFromBytes(signed.slice(65, 129)) });
-      }
-      made = fresh;
-    }
-  }
-  /** Sends what the wallet has signed, after its sponsor if it has one. Only these bytes go out, so a call moves funds once at most. */
-  async send({ feePayer }, made, signed, signal) {
-    if (made.feePayer === void 0) {
-      return this.confirm(made, signed, signal);
-    }
-    let cosigned;
-    try {
-      cosigned = await cosign(feePayer, signed, this.settings.answerTimeout, signal);
-    } catch (refusal2) {
-      throwIfAborted2(signal);
-      if (!addsUpIfHeld(made)) {
-        throw refusal2;
-      }
-      return this.confirm(made, signed, signal).catch((error) => {
-        throw isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED) ? refusal2 : error;
-      });
-    }
-    return this.confirm(made, cosigned, signal);
-  }
-  /** Waits until a transaction is confirmed. */
-  async confirm(made, transaction, signal) {
-    const relay = new Relay(this.settings, this.nodes, transaction, made.node, signal);
-    relay.out = addsUpIfHeld(made);
-    try {
-      const signature = await relay.confirm();
-      this.expired = 0;
-      return signature;
-    } catch (error) {
-      if (relay.out && relay.overdue && transaction.subarray(1, 65).some((b) => b !== 0)) {
-        this.expired = Math.min(this.expired + 1, 8);
-      }
-      throw error;
-    }
-  }
-  /** Waits until the nodes know the wallet's new entry, which is when the chain has finalised it. */
-  async untilOpen(wallet2, mint, signal) {
-    for (let waited = 0; waited < patience3; waited += this.settings.pollInterval) {
-      const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("entries").some((e) => e.text("mint") === mint));
-      if (told.every((t) => t.answer)) {
-        this.unseen.delete(entryOf2({ wallet: wallet2, mint }));
-        return;
-      }
-      await this.settings.clock.sleep(this.settings.pollInterval, signal);
-    }
   }
 };
 
@@ -13084,14 +13554,24 @@ async function verified2(call, now) {
   }
   return new TextDecoder().decode(body);
 }
-function readPayment(network, to, a) {
+function readRow(network, to, a) {
   const [amount, memo] = [a.amount("amount"), a.has("memo") ? a.text("memo") : void 0];
-  const { mint } = mintOf(network, a.key("mint"));
+  return { id: a.id("id"), from: a.key("counterparty"), to, mint: mintOf(network, a.key("mint")).mint, amount, memo };
+}
+function readShare(network, to, a) {
+  return { ...readRow(network, to, a), kind: a.text("kind") === "pay" ? "pay" : "buy" };
+}
+function readPayment(network, to, a) {
+  const row = readRow(network, to, a);
+  const { mint, amount, memo } = row;
   const pays = (input) => {
     const r = checkRequest(network, input);
+    if (r.shares !== void 0) {
+      throw invalid3("it has shares, and a webhook shows only what one wallet has received. Use findPayment");
+    }
     return memo !== void 0 && r.reference === memo && r.to === to && r.mint === mint && amount >= (r.amount ?? 1n);
   };
-  return { id: a.id("id"), from: a.key("counterparty"), to, mint, amount, memo, pays };
+  return { ...row, pays };
 }
 async function readWebhook(network, call, now) {
   const body = await verified2(call, now);
@@ -13100,21 +13580,24 @@ async function readWebhook(network, call, now) {
     const message = new Answer("the node", "the webhook", JSON.parse(body));
     const type = message.text("type");
     if (!types.includes(type)) {
-      return { id, type, height: 0, payments: [] };
+      return { id, type, height: 0, payments: [], shares: [] };
     }
     const data = message.object("data");
-    const received = data.objects("intents").filter((i) => i.text("kind") === "pay" && i.text("direction") === "in");
+    const isShare2 = (i) => i.raw("leg") === "share";
+    const received = data.objects("intents").filter((i) => (i.text("kind") === "pay" || isShare2(i)) && i.text("direction") === "in");
     const isUnknown = (i) => lacksMint(network, i.raw("mint"));
-    const payments = received.filter((i) => !isUnknown(i)).map((i) => readPayment(network, data.key("wallet"), i));
+    const known = received.filter((i) => !isUnknown(i));
+    const payments = known.filter((i) => !isShare2(i)).map((i) => readPayment(network, data.key("wallet"), i));
+    const shares2 = known.filter(isShare2).map((i) => readShare(network, data.key("wallet"), i));
     const unreadable3 = received.filter(isUnknown).map((i) => i.id("id"));
-    return { id, type, height: data.number("height"), payments, ...unreadable3.length > 0 && { unreadable: unreadable3 } };
+    return { id, type, height: data.number("height"), payments, shares: shares2, ...unreadable3.length > 0 && { unreadable: unreadable3 } };
   } catch (error) {
     throw invalid4(isParadoxError(error) ? error.message : "its body is not JSON", error);
   }
 }
 
 // packages/client/dist/duplicates.js
-var areEqual = (a, b) => a.kind === "pay" && b.kind === "pay" && a.to === b.to && a.mint === b.mint && a.amount === b.amount && a.memo === b.memo;
+var areEqual = (a, b) => a.kind === "pay" && b.kind === "pay" && a.to === b.to && a.mint === b.mint && a.amount === b.amount && a.memo === b.memo && totalOf(a) === totalOf(b) && (a.shares ?? []).every(({ to, amount }) => shareOf(b, to) === amount);
 async function duplicateOf(inquiry, signatures, omitted, found) {
   const { settings, nodes, signal } = inquiry;
   const own = signatures.at(-1);
@@ -13271,6 +13754,7 @@ var Call = class {
   heard = [];
   found;
   prepared;
+  lookedUp;
   hasWaited = false;
   // How the last call of an opening has ended that this one repeats without a reference.
   opening;
@@ -13404,12 +13888,12 @@ var Call = class {
     if (survey?.known !== void 0) {
       return this.onStatus(survey.known, survey.isLeftOver);
     }
-    const doubt = await survey?.doubt();
-    if (this.plan?.kind === "session" && doubt === void 0) {
+    const doubt2 = await survey?.doubt();
+    if (this.plan?.kind === "session" && doubt2 === void 0) {
       await this.prepare();
     }
     if (survey?.hasExpired || this.opening && survey) {
-      return doubt === void 0 ? this.on({ hint: "expired" }, survey.expiry()) : await this.seek() ?? Promise.reject(doubt);
+      return doubt2 === void 0 ? this.on({ hint: "expired" }, survey.expiry()) : await this.seek() ?? Promise.reject(doubt2);
     }
     if (this.record.sig === void 0) {
       await this.sign(await this.redraft());
@@ -13463,15 +13947,16 @@ var Call = class {
   }
   /** Throws if no nonce may tie a further signature to those of the record. */
   async refuseIfAged() {
-    const doubt = doubtOfAge(this.network, this.record, await this.inquiry.now());
-    if (doubt !== void 0) {
-      throw doubt;
+    const doubt2 = doubtOfAge(this.network, this.record, await this.inquiry.now());
+    if (doubt2 !== void 0) {
+      throw doubt2;
     }
   }
   /** Signs the wish under a free nonce. */
   async signNew() {
     const { network, reference, inquiry } = this;
     const plan = this.plan;
+    await this.lookUp();
     const other = await this.prepare();
     if (other !== void 0) {
       return this.adopt(other);
@@ -13495,6 +13980,10 @@ var Call = class {
     }
     return this.submit(false);
   }
+  /** Runs the plan's look-up, once per call. */
+  lookUp() {
+    return this.lookedUp ??= this.plan.lookUp?.();
+  }
   /** Runs the plan's preparation, once per call. */
   prepare() {
     const { prepare, build } = this.plan;
@@ -13509,11 +13998,13 @@ var Call = class {
   }
   /** Returns the caller's wish with the nonce and the time of a stored draft. Anyone who can write the store can edit its text. */
   async redraft() {
+    await this.lookUp();
     const { nonce, created } = this.intent;
     const now = await this.inquiry.now();
     return this.plan.build(this.plan.nonce ?? nonce, created > now + tolerance ? now : created);
   }
   async draft(nonce) {
+    await this.lookUp();
     let draft = this.plan.build(nonce, await this.inquiry.now());
     while (!this.shared && !this.parts.nonces.claimBytes(draft, this.reference)) {
       await this.inquiry.settings.clock.sleep(1e3, this.inquiry.signal);
@@ -13975,16 +14466,27 @@ function createParadoxClient(config) {
     events: (options) => readEvents(settings, nodes, options?.signal),
     wallet: (key, options) => wallet(settings, nodes, parseKey(key), options ?? {}),
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),
+    shares: (wallet2, options) => {
+      const filter = typeof wallet2 === "string" ? { to: wallet2 } : wallet2;
+      return findShares(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal);
+    },
+    royaltyDue: async ({ seller, item, mint }, options) => {
+      const sale = { seller: parseKey(seller), item: itemOf(seller, item), mint: mintOf(network, mint).mint };
+      return royaltyDue({ settings, nodes, signal: options?.signal }, sale);
+    },
     requestPayment: ({ page = walletPage(settings), ...input }) => {
       const request = checkRequest(network, input);
+      if (request.shares !== void 0 && file.version < sharesVersion) {
+        throw invalid3(`the network file has no shares. ${amendAdvice}. Then get the new file with \`paradox network update\``);
+      }
       return { ...request, link: formatRequestLink(network, page, request), paid: (options) => waitForPayment(settings, nodes, request, options) };
     },
     findPayment: (request, options) => findPayment(settings, nodes, request, options),
     waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options),
     readWebhook: (call) => readWebhook(network, call, settings.clock.now()),
     refund: (payment, options) => refund(refunder, payment, options),
-    refunds: (payment, options) => findRefunds(settings, nodes, payment, options?.signal),
-    findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
+    refunds: (payment, options) => findRefunds(settings, nodes, paidTo(payment, options?.from), options?.signal),
+    findRefund: async (payment, options) => findRefund(settings, nodes, paidTo(payment, options?.from), options?.signal),
     asks: (filter, options) => fetchAsks(settings, nodes, filter ?? {}, options?.signal),
     askPage: (filter, options) => fetchAskPage(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),
@@ -14061,10 +14563,10 @@ function vouchedFor({ wallet: wallet2, height, entries, items, pending }, all, a
 
 // packages/client/dist/webstore.js
 var maxSizeWithReceipts = 1e6;
-var namesIn = (storage) => Array.from({ length: storage.length }, (_, k) => storage.key(k)).filter((name) => typeof name === "string");
+var namesIn2 = (storage) => Array.from({ length: storage.length }, (_, k) => storage.key(k)).filter((name) => typeof name === "string");
 var withoutReceipt = (record) => JSON.stringify({ ...record, receipt: void 0 });
 function shedReceipts(storage, prefix2, maxSize) {
-  const items = namesIn(storage).map((name) => ({ name, text: storage.getItem(name) ?? "" }));
+  const items = namesIn2(storage).map((name) => ({ name, text: storage.getItem(name) ?? "" }));
   let size = items.reduce((sum, { name, text: text3 }) => sum + name.length + text3.length, 0);
   if (size <= maxSize) {
     return;
@@ -14097,22 +14599,8 @@ function createWebStore(storage, prefix2 = "paradox:outbox:") {
       }
     },
     delete: async (reference) => storage.removeItem(prefix2 + reference),
-    list: async () => namesIn(storage).filter((name) => name.startsWith(prefix2)).map(read).filter((r) => r !== void 0)
+    list: async () => namesIn2(storage).filter((name) => name.startsWith(prefix2)).map(read).filter((r) => r !== void 0)
   };
-}
-
-// packages/client/dist/refusals.js
-var entryRent = { usual: 751680n, most: 1976640n };
-var sol = (lamports) => `${formatDecimal(lamports, 9)} SOL`;
-function describeMissingEntry(error) {
-  if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || error.context.code !== "no_entry") {
-    return void 0;
-  }
-  if (error.context.closing) {
-    return error.context.field === "to" ? "The payee cannot be paid in this token now: it is closing its entry for it in the vault. Ask the payee to keep the entry, or to open another one once this one is closed." : "The wallet cannot pay in this token now: it is closing its entry for it in the vault. Keep the entry, or deposit again once it is closed.";
-  }
-  const rent = `It costs ${sol(entryRent.usual)} of rent, at most ${sol(entryRent.most)}.`;
-  return error.context.field === "to" ? `The payee cannot be paid in this token yet: it has no entry for it in the vault. Ask the payee to deposit: the first deposit opens the entry. Or open it for the payee: paradox wallet open. ${rent} What is paid stays in the vault, so an exchange does not get it.` : `The wallet cannot pay in this token yet: it has no entry for it in the vault. Deposit first, which opens the entry. ${rent}`;
 }
 
 // packages/client/dist/wallets.js
@@ -14671,17 +15159,24 @@ function parsed2(what, parse, value) {
     throw unreadable2(`it is not a ${what}: ${reasonOf2(cause)}`);
   }
 }
-function provenText(file, id, value) {
+function payeesOf(intent) {
+  if (!("shares" in intent)) {
+    return {};
+  }
+  const main = { to: intent.kind === "pay" ? intent.to : intent.from, amount: proceedsOf(intent) };
+  return { payees: [main, ...intent.shares].map((payee) => ({ ...payee, mint: intent.mint })) };
+}
+function provenIntent2(file, id, value) {
   if (isLaterVersion(Object(value).v)) {
     throw unreadable2(laterFormat);
   }
   const network = networkOf(file);
   let actual;
-  let text3;
+  let shown;
   try {
     const signed = intentFromJson(network, JSON.stringify(value));
     actual = verifyIntent(network, signed);
-    text3 = intentText(network, signed);
+    shown = { intent: intentText(network, signed), ...payeesOf(signed) };
   } catch (cause) {
     const outdated = outdatedBy(cause);
     throw outdated === void 0 ? invalid5("the intent beside the receipt", cause) : unreadable2(outdated);
@@ -14689,7 +15184,7 @@ function provenText(file, id, value) {
   if (actual !== id) {
     throw invalid5(`the intent beside the receipt is another one: ${actual}`);
   }
-  return text3;
+  return shown;
 }
 function acceptance(file, value, isInAnswer) {
   const receipt = parsed2("receipt", parseReceipt, value);
@@ -14769,8 +15264,8 @@ function verifyJsonFile(file, data, now) {
     return { ...covered, notProved: [...open, unknown, ...report.notProved] };
   }
   const isSigned2 = "the intent is signed by its wallet, or by a key that the wallet let sign";
-  const intent = provenText(file, report.id, fields["intent"]);
-  return { ...covered, intent, proved: [...report.proved, isSigned2], notProved: [...open, ...report.notProved] };
+  const shown = provenIntent2(file, report.id, fields["intent"]);
+  return { ...covered, ...shown, proved: [...report.proved, isSigned2], notProved: [...open, ...report.notProved] };
 }
 function* verifyArchive(file, data) {
   const blocks = readCar(data);
@@ -15500,6 +15995,8 @@ export {
   decodeHex,
   describeMissingEntry,
   describeStatus,
+  dividePrice,
+  divideSale,
   encode,
   encodeHex,
   entryRent,
@@ -15507,6 +16004,7 @@ export {
   findLinks,
   findMint,
   formatDecimal,
+  formatPercentage,
   formatRequestLink,
   isOnCurve,
   isParadoxError,
@@ -15519,16 +16017,22 @@ export {
   parseIntentText,
   parseKey,
   parseNetworkFile,
+  parseRoyalty,
   parseSubscriptionLink,
   periodAt,
+  proceedsOf,
   proofSteps,
   refusesCluster,
+  scaleShares,
   sendsItself,
+  shareOf,
+  sharesVersion,
   signInWith,
   splitItem,
   subscriptionBudget,
   subscriptionOf,
   subscriptionTerm,
+  totalOf,
   voids,
   watchWallets,
   wrappedSol
