@@ -17,7 +17,7 @@ _NOTICE_MARGIN = 60  # seconds by which an intent can be dated ahead of its heig
 _MAX_TIME = 253_402_300_799
 # The numbers that an amendment can raise, with their greatest values.
 _GREATEST = {
-    "version": 4,
+    "version": 5,
     "max_intents": 100_000,
     "max_batch_bytes": 32 << 20,
     "max_wallets": 60_000,
@@ -35,6 +35,7 @@ class Rules(NamedTuple):
     params: dict[str, int]
     fee_bps: int
     earlier_fees: tuple[EarlierFee, ...]
+    version: int
 
 
 def highest_fee(f: dict[str, Any]) -> int:
@@ -89,8 +90,8 @@ def amended(f: dict[str, Any]) -> Rules:
         if not changes or len(enc.encode_cbor(changes)) > _MAX_BYTES:
             raise _invalid(at, f"changes nothing, or has more than {_MAX_BYTES} bytes")
 
-    del numbers["version"]
-    return Rules(mints, numbers, fee, earlier)
+    version = numbers.pop("version")
+    return Rules(mints, numbers, fee, earlier, version)
 
 
 def _fee_change(at: str, adoption: dict[str, Any], f: dict[str, Any], current: int) -> tuple[int, int]:

@@ -7,6 +7,7 @@ import uuid
 import warnings
 from typing import Protocol
 
+from ._shares import FIELD_OF_KIND
 from .errors import IntentError
 from .intent import Intent
 
@@ -14,7 +15,8 @@ _TEXTS = ("kind", "from", "signer", "to", "mint", "item", "ask", "memo")
 _NUMBERS = ("amount", "fee", "quantity", "max_volume")
 _OTHERS = ("network", "nonce", "actions", "created", "expires", "v", "sig")
 # The fields that a wish can lack without an error, each with the names that other calls have for it.
-_SYNONYMS = {"expires": ("lifetime", "life", "ttl", "expires_in", "expires_at"), "memo": (), "quantity": ()}
+_SYNONYMS = {"expires": ("lifetime", "life", "ttl", "expires_in", "expires_at"), "shares": ("split", "splits")}
+_OPTIONAL = {"ask": ("memo", "quantity", "shares"), "pay": ("memo", "shares"), "issue": ("royalty",)}
 _BASE58 = "[1-9A-HJ-NP-Za-km-z]"
 _ADDRESS = f"{_BASE58}{{32,44}}"
 _NETWORK = re.compile(rf"(\S+ )?{_ADDRESS}")  # as an intent names it: a hash, or a name and a hash
@@ -67,10 +69,11 @@ def _is_misnamed(name: str, fields: Intent) -> bool:
     """Reports whether an unknown field may be meant for the intent. Programs also keep their own data in a wish."""
     if name in ("reference", "intent"):
         return fields[name] != fields.get("memo") and "nonce" not in fields
-    optional = {"ask": ("memo", "quantity"), "pay": ("memo",)}.get(str(fields.get("kind")), ())
+    optional = _OPTIONAL.get(str(fields.get("kind")), ())
     lacking = [meant for meant in (*optional, "expires") if meant not in fields]
     alike = difflib.get_close_matches(name.lower(), lacking, cutoff=0.75)
-    return any(name in _SYNONYMS[meant] for meant in lacking) or any(meant[0] == name[0].lower() for meant in alike)
+    is_synonym = any(name in _SYNONYMS.get(meant, ()) for meant in lacking)
+    return is_synonym or any(meant[0] == name[0].lower() for meant in alike)
 
 
 def _party_meant(name: str, fields: Intent) -> str | None:
@@ -99,8 +102,9 @@ def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
     A wish may be a copy of a signed intent, whose nonce and signer are then replaced, except in a cancel.
     """
     fields = {name: value for name, value in wish.items() if value is not None}
+    fields.pop("v", None)  # A copy of a signed intent can gain or lose shares.
     for name, value in fields.items():
-        is_unknown = name not in (*_TEXTS, *_NUMBERS, *_OTHERS)
+        is_unknown = name not in (*_TEXTS, *_NUMBERS, *_OTHERS, FIELD_OF_KIND.get(str(fields.get("kind"))))
         if is_unknown and isinstance(name, str) and (meant := _party_meant(name, fields)):
             raise _malformed(name, f"is not a field of an intent; write {meant}, or leave it out")
         if is_unknown and fields.get("kind") == "session":  # It may be meant as a limit on the key.

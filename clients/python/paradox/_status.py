@@ -6,7 +6,7 @@ from typing import Any
 from . import intent
 from .confirmation import Slice
 from .receipt import Header
-from .webhook import WebhookPayment
+from .webhook import WebhookPayment, WebhookShare
 
 
 @dataclass(frozen=True)
@@ -73,5 +73,22 @@ class ConfirmedPayment:
     confirmed: Slice | None
 
 
+@dataclass(frozen=True)
+class ReceivedShare:
+    """A settled share: the wallet `to` has received `amount`, in base units. `intent` is the payment or the buy that
+    has paid it, and the amount of that intent belongs to others. `ask` is the offer that a buy has taken."""
+
+    id: str
+    intent: intent.Intent
+    header: Header
+    to: str
+    mint: str
+    amount: int
+    ask: dict[str, Any] | None = None
+
+
 # What names an intent: its id, or a result of the client. The list is what `submit` returns for one intent.
-Identified = str | list[str] | intent.Intent | Status | Payment | ConfirmedPayment | WebhookPayment
+Identified = (
+    str | list[str] | intent.Intent | Status | Payment | ConfirmedPayment | ReceivedShare
+    | WebhookPayment | WebhookShare
+)

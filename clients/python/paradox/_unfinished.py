@@ -7,6 +7,7 @@ import sqlite3
 import time
 
 from ._nonces import Nonces, slot_of
+from ._shares import total_of
 from .errors import UnfinishedError
 from .intent import Intent
 
@@ -50,7 +51,8 @@ def check_equal(db: sqlite3.Connection, draft: Intent, reference: str, nonces: N
 
     A node can keep what it has refused. So the new payment takes the nonce of a refused one, which this returns."""
     failed = _first_attempts(db, f"{_LISTED_STATES}, 'failed'")
-    equal = [row for row in failed if all(row[3].get(term) == draft.get(term) for term in _TERMS)]
+    whole = {**draft, "amount": total_of(draft)}  # A job can also come back with shares, which come out of its price.
+    equal = [row for row in failed if all(row[3].get(term) == whole.get(term) for term in _TERMS)]
     for id, _, state, _ in equal:
         if state != "failed":
             raise UnfinishedError(id, reference)

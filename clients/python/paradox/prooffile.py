@@ -12,6 +12,7 @@ from . import encoding as enc
 from . import intent as intents
 from ._copies import check_copies
 from ._files import _cause
+from ._shares import payees_of
 from ._unreadable import check_readable
 from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, ProofError
@@ -34,6 +35,12 @@ class Proven:
     intent: intents.Intent | None  # It says who pays whom how much, if the file has it.
     header: Header | None = None
     slice: Slice | None = None
+
+    @property
+    def payees(self) -> dict[str, int]:
+        """Returns the base units that each wallet receives of a payment, or of the price of an ask. It is empty for
+        other kinds, and if the file lacks the intent. The payees of a buy are in the receipt of its ask."""
+        return payees_of(self.intent) if self.intent else {}
 
 
 def verify_proof(file: NetworkFile, data: bytes, *, least: Committee | None = None, now: float | None = None) -> Proven:

@@ -1,5 +1,6 @@
 """Payment requests and their links (docs/spec/request.md)."""
 
+import contextlib
 import hashlib
 import re
 import urllib.parse
@@ -7,15 +8,18 @@ from dataclasses import dataclass
 
 from . import encoding as enc
 from . import intent
-from .errors import EncodingError
-from .intent import Network
+from .errors import EncodingError, IntentError
+from .intent import Intent, Network
+from .splitting import Share, Shares, payees_of, split_price
 
 REFUND_STEM = 47  # the length of the prefix that the memos of all refunds of a payment share
 
 
 @dataclass(frozen=True)
 class Request:
-    """What a payee asks for. `mint` is a key, `amount` is in base units, `since` and `expires` in unix seconds."""
+    """What a payee asks for. `mint` is a key, `amount` is in base units, `since` and `expires` in unix seconds.
+
+    `amount` is the whole price. The `shares` come out of it, and `to` receives the rest."""
 
     to: str
     mint: str
@@ -27,6 +31,20 @@ class Request:
     message: str | None = None
     expires: int | None = None
     return_url: str | None = None
+    shares: tuple[Share, ...] = ()
+
+
+def _parts_of(request: Request) -> dict[str, int]:
+    """Returns the least that each payee of a request must receive."""
+    shares = dict(request.shares)
+    return {request.to: (request.amount or 1) - sum(shares.values()), **shares}
+
+
+def _is_paid_by(request: Request, payment: Intent) -> bool:
+    """Reports whether a payment is for a request, and gives each of its payees at least its part."""
+    received = payees_of(payment)
+    is_for_it = (payment["to"], payment["mint"], payment.get("memo")) == (request.to, request.mint, request.reference)
+    return is_for_it and all(received.get(wallet, 0) >= part for wallet, part in _parts_of(request).items())
 
 
 # What is only shown, with its bounds. They keep a link short.
@@ -52,6 +70,7 @@ def make_request(
     message: str | None = None,
     expires: int | None = None,
     return_url: str | None = None,
+    shares: Shares | None = None,
 ) -> Request:
     """Checks a request and writes its link. `amount` is in the mint's own unit."""
     m = network.mint(mint)
@@ -69,20 +88,29 @@ def make_request(
     if return_url and not _RETURN.fullmatch(return_url):
         raise _invalid("return_url must be an http or https URL of at most 512 ASCII characters")
 
+    if base is None and shares:
+        raise _invalid("it has shares, and so needs an amount")
+    parts = split_price(base or 0, to, shares, m.decimals).shares
+
     units = base and intent.units(base, m.decimals)
     fields = {"amount": units, "memo": reference, "network": network.hash, "since": since, "spl-token": m.mint}
     fields |= {"label": label, "message": message, "expires": expires, "return": return_url}
-    query = urllib.parse.urlencode({k: fields[k] for k in sorted(fields) if fields[k]})
-    link = f"{page.partition('#')[0]}#pay:{to}?{query}"
-    return Request(to, m.mint, base, reference, since, link, label, message, expires, return_url)
+    written = {name: urllib.parse.urlencode({name: value}) for name, value in fields.items() if value}
+    if parts:
+        written["share"] = "&".join(f"share={wallet}:{intent.units(part, m.decimals)}" for wallet, part in parts)
+
+    query = "&".join(written[name] for name in sorted(written))
+    link = f"{page.partition('#')[0]}#{'split' if parts else 'pay'}:{to}?{query}"
+    return Request(to, m.mint, base, reference, since, link, label, message, expires, return_url, parts)
 
 
 def parse_request(network: Network, link: str) -> Request:
     """Reads the link of a request, or its part from # on."""
     page, _, fragment = link.partition("#")
-    if not fragment.startswith("pay:"):
-        raise _invalid("the link has no #pay: part")
-    to, _, text = fragment.removeprefix("pay:").partition("?")
+    scheme, _, rest = fragment.partition(":")
+    if scheme not in ("pay", "split"):
+        raise _invalid("the link has no #pay: or #split: part")
+    to, _, text = rest.partition("?")
     query = urllib.parse.parse_qs(text, keep_blank_values=True)
 
     def get(name: str) -> str | None:
@@ -107,23 +135,44 @@ def parse_request(network: Network, link: str) -> Request:
     mint = get("spl-token")
     if mint is None or all(m.mint != mint for m in network.mints):
         raise _invalid(f"the link does not name a token of {network.name}")
+
+    shares = [_read_share(value, network.mint(mint).decimals) for value in query.get("share", []) if value]
+    if bool(shares) != (scheme == "split"):
+        raise _invalid("a link has shares exactly if it begins with #split:")
+    if len({to, *dict(shares)}) <= len(shares):
+        raise _invalid("the link names a payee more than once")
     return make_request(
-        network, page, to, mint, get("amount"), get("memo"), time("since"), expires=time("expires"),
+        network, page, to, mint, get("amount"), get("memo"), time("since"), expires=time("expires"), shares=shares,
         label=shown("label", _LABEL), message=shown("message", _MESSAGE), return_url=shown("return", _RETURN),
     )
 
 
+def _read_share(value: str, decimals: int) -> Share:
+    wallet, _, amount = value.partition(":")
+    with contextlib.suppress(IntentError):
+        if base := intent.base_units(amount, decimals):
+            return Share(wallet, base)
+    raise _invalid("a share must be a key, a colon and an amount above zero")
+
+
 def _check_stored(request: Request) -> None:
     """Refuses a request that storage has changed. As a text, an amount could be in either unit."""
+    restore = "restore a stored one from its link, with parse_request(client.network, link)"
     if isinstance(request, dict | str) or any(n and isinstance(n, str) for n in (request.amount, request.since)):
-        raise TypeError(
-            "request must be a Request whose amount and since are integers; "
-            "restore a stored one from its link, with parse_request(client.network, link)"
-        )
+        raise TypeError(f"request must be a Request whose amount and since are integers; {restore}")
+
+    has_lost_shares = not request.shares and "#split:" in (request.link or "")
+    if has_lost_shares or any(type(amount) is not int for _, amount in request.shares):
+        raise TypeError(f"request must have the shares of its link; {restore}")
 
 
 def refund_memo(payment: str, reference: str | None) -> str:
-    """Returns the memo of a payment's refund, which is also its reference in the outbox."""
+    """Returns the memo of a payment's refund, which is also the reference of the payment's `to` in the outbox."""
     whole = f"refund {payment.removeprefix('bafkrei')}"
     tag = hashlib.sha256(f"{payment} {reference}".encode()).hexdigest()[:16]
     return whole if reference is None else f"{whole[:REFUND_STEM]} {tag}"
+
+
+def share_refund_reference(memo: str, wallet: str) -> str:
+    """Returns the outbox's reference for the refund of a wallet's share. All payees of a payment use the same memos."""
+    return f"{memo} by {wallet}"

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from . import encoding, intent
+from ._shares import is_share
 from ._unreadable import lacks_mint
 from .errors import EncodingError, IntentError, WebhookError
 from .request import Request
@@ -39,9 +40,29 @@ class WebhookPayment:
     memo: str | None
 
     def pays(self, request: Request) -> bool:
-        """Reports whether it has a request's payee, mint and reference, and at least its amount."""
+        """Reports whether it has a request's payee, mint and reference, and at least its amount.
+
+        It raises WebhookError for a request with shares, because a call shows only what one wallet has received."""
+        if request.shares or "#split:" in (request.link or ""):
+            raise WebhookError("webhook: a call cannot show that a request with shares is paid, but find_payment can")
+
         same = (self.to, self.mint, self.memo) == (request.to, request.mint, request.reference)
         return same and bool(self.memo) and self.base_units >= (request.amount or 1)
+
+
+@dataclass(frozen=True)
+class WebhookShare:
+    """The share that the wallet `to` has received of a payment or a sale, with the units of a WebhookPayment.
+
+    Its `memo` is the main payee's reference, so a share pays no request of this wallet."""
+
+    id: str
+    payer: str
+    to: str
+    mint: str
+    amount: str
+    base_units: int
+    memo: str | None
 
 
 @dataclass(frozen=True)
@@ -50,7 +71,8 @@ class WebhookEvent:
 
     `id` is the same in each repetition. `type` is wallet.settled, wallet.confirmed, wallet.voided, or one of a newer
     node, which has no payments. `payments` are those to the wallet, without what it has paid, sold or earned as fees.
-    `unreadable` has the ids of further payments, in mints that the network file lacks.
+    `shares` are its shares of payments and sales, which `payments` never has.
+    `unreadable` has the ids of further payments and shares, in mints that the network file lacks.
     `paradox network update` gets those.
     """
 
@@ -59,6 +81,7 @@ class WebhookEvent:
     height: int
     payments: tuple[WebhookPayment, ...]
     unreadable: tuple[str, ...] = ()
+    shares: tuple[WebhookShare, ...] = ()
 
 
 def read_webhook(network: intent.Network, secret: str, headers: Headers, body: bytes | str) -> WebhookEvent:
@@ -80,13 +103,15 @@ def read_webhook(network: intent.Network, secret: str, headers: Headers, body: b
         data = message["data"]
         if type(data["height"]) is not int or data["height"] < 0:
             raise ValueError("its height is not a whole number")
-        received = [i for i in data["intents"] if (i["kind"], i["direction"]) == ("pay", "in")]
+        received = [i for i in data["intents"] if (i["kind"] == "pay" or is_share(i)) and i["direction"] == "in"]
         for i in received:
             encoding.cid_digest(encoding.RAW, i["id"])
 
         unreadable = tuple(i["id"] for i in received if lacks_mint(network, i["mint"]))
-        payments = tuple(_payment(network, data["wallet"], i) for i in received if not lacks_mint(network, i["mint"]))
-        return WebhookEvent(call, message["type"], data["height"], payments, unreadable)
+        rows = [(i, _fields(network, data["wallet"], i)) for i in received if not lacks_mint(network, i["mint"])]
+        payments = tuple(WebhookPayment(*fields) for i, fields in rows if not is_share(i))
+        shares = tuple(WebhookShare(*fields) for i, fields in rows if is_share(i))
+        return WebhookEvent(call, message["type"], data["height"], payments, unreadable, shares)
     except (ValueError, KeyError, TypeError, EncodingError, IntentError) as error:
         raise WebhookError(f"webhook: the body is not that of a node of {network.name}: {error!r}") from error
 
@@ -112,7 +137,8 @@ def _verify(secret: str, headers: Headers, body: bytes) -> str:
     return call
 
 
-def _payment(network: intent.Network, to: str, i: dict[str, Any]) -> WebhookPayment:
+def _fields(network: intent.Network, to: str, i: dict[str, Any]) -> tuple[str, str, str, str, str, int, str | None]:
+    """Returns the fields that a payment and a share have."""
     if not re.fullmatch(r"[0-9]{1,20}", i["amount"]):
         raise ValueError("an amount is not a number of base units")
     if not isinstance(i.get("memo"), str | None):
@@ -122,4 +148,4 @@ def _payment(network: intent.Network, to: str, i: dict[str, Any]) -> WebhookPaym
 
     mint, base = network.mint(i["mint"]), int(i["amount"])
     amount = intent.units(base, mint.decimals)
-    return WebhookPayment(i["id"], i["counterparty"], to, mint.mint, amount, base, i.get("memo"))
+    return i["id"], i["counterparty"], to, mint.mint, amount, base, i.get("memo")

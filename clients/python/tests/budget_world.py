@@ -9,6 +9,7 @@ from lives.world import Json, Node, World
 from paradox._nonces import slot_of
 from paradox._periods import bounds
 from paradox.intent import Intent
+from paradox.splitting import payees_of, total_of
 from stores import WithAStore
 
 FOUNDED = json.loads(FILE_TEXT)
@@ -20,6 +21,14 @@ def file_with_fee(bps: int, time: float) -> str:
     """Returns the network file after an amendment of the fee at some time."""
     notice = {"notice": WEEK} if bps > FOUNDED["fee_bps"] else {}
     return json.dumps(FOUNDED | {"amendments": [{"height": 1, "time": int(time), "fee_bps": bps, **notice}]})
+
+
+def file_with_splits(text: str = FILE_TEXT) -> str:
+    """Returns a network file after a further amendment, which adopts version 5."""
+    file = json.loads(text)
+    earlier = file.get("amendments", [])
+    adoption = {"height": len(earlier) + 1, "time": [file, *earlier][-1]["time"], "version": 5}
+    return json.dumps(file | {"amendments": [*earlier, adoption]})
 
 
 @dataclass
@@ -45,7 +54,7 @@ class Budget:
 
 
 def cost_of(i: Intent) -> int:
-    return int(i["amount"] + i.get("fee", 0))
+    return int(total_of(i) + i.get("fee", 0))
 
 
 @dataclass
@@ -57,7 +66,7 @@ class BudgetBook(Book):
     funds: int = 10**12
 
     def refusal(self, i: Intent, now: float) -> dict[str, str] | None:
-        if i["kind"] in ("pay", "buy") and i.get("fee", 0) not in (i["amount"] * bps // 10_000 for bps in self.rates):
+        if i["kind"] in ("pay", "buy") and i.get("fee", 0) not in (total_of(i) * bps // 10_000 for bps in self.rates):
             return {"code": "fee_raised"}
         return super().refusal(i, now) or ({"code": code} if (code := self.fault(i, now)) else None)
 
@@ -70,7 +79,7 @@ class BudgetBook(Book):
 
         if (budget := self.budgets.get((i["from"], i["signer"]))) is None:
             return "unknown_session"
-        if i["kind"] == "pay" and i["to"] not in budget.terms.get("payees", [i["to"]]):
+        if i["kind"] == "pay" and not payees_of(i).keys() <= {*budget.terms.get("payees", payees_of(i))}:
             return "action_not_allowed"
         is_over = i["kind"] == "pay" and budget.used(now) + cost_of(i) > budget.terms["max_volume"]
         return "over_budget" if is_over else ""

@@ -25,6 +25,7 @@ from paradox import (
     verify_receipt,
 )
 from test_payments import FILE
+from test_vectors import network_of
 
 SEED = int(os.environ.get("SEED", "1"))
 ROOT = Path(__file__).parents[3]
@@ -106,6 +107,19 @@ class Readers(unittest.TestCase):
     def test_an_intent(self) -> None:
         self.check(WIRES, damage_bytes, intent.decode, lambda got, wire: intent.encode(got) == wire)
 
+    def test_an_intent_with_shares_or_a_royalty(self) -> None:
+        forms = [case["plain"] for case in vector("shares")["valid"]]
+        wires = [bytes.fromhex(form["wire"]) for form in forms]
+        self.check(wires, damage_bytes, intent.decode, lambda got, wire: intent.encode(got) == wire)
+
+        net = network_of(vector("shares")["network"])
+        self.check(
+            [json.dumps(form["json"]) for form in forms],
+            damage_json,
+            lambda text: intent.from_json(net, text),
+            lambda got, _: intent.decode(intent.encode(got)) == got,
+        )
+
     def test_a_list_of_intents(self) -> None:
         self.check(
             [bytes.fromhex(vector("intent")["list"])],
@@ -144,7 +158,8 @@ class Readers(unittest.TestCase):
         )
 
     def test_a_payment_link(self) -> None:
-        net, links = parse_network(FILE_TEXT).network, [r["link"] for r in vector("request")["valid"]]
+        net = parse_network(FILE_TEXT).network
+        links = [r["link"] for name in ("request", "splitting") for r in vector(name)["valid"]]
         self.check(
             links,
             damage_text,

@@ -11,7 +11,7 @@ LATER = "bafkreihjzp544mg5ad2xvbsqxwj7hc2265jauw7erfiiyk5pzsozfd7umm"
 
 
 class Later(Client):
-    """A client whose node lists some intents as settled, and shows LATER in version 6."""
+    """A client whose node lists some intents as settled, and shows LATER in version 8."""
 
     def __init__(self, *ids: str) -> None:
         super().__init__("http://node.test", FILE, outbox=Outbox(":memory:"))
@@ -23,7 +23,7 @@ class Later(Client):
             "pending_sessions": self.listed,
             "state": "settled",
             "accepted": {"proof": CASES["a current receipt"]["receipt"]},
-            "intent": {"royalty": {}, "v": 6} if LATER in path else V["intent"],
+            "intent": {"escrow": {}, "v": 8} if LATER in path else V["intent"],
         }
 
 
