@@ -52,7 +52,7 @@ func (t *Trader) usualLifetime() int64 {
 }
 
 // OpenLot signs a lot that ends after a duration. It reads Item, Mint, Least, Step and Tries of l. The step is one base
-// unit by default, and there are three tries.
+// unit by default, and there are three tries. The lot gets the royalty that is due.
 func (t *Trader) OpenLot(ctx context.Context, l Lot, duration time.Duration) (*Lot, error) {
 	n := t.File.Intents()
 	now := t.openingTime(ctx, l.Item)
@@ -63,6 +63,11 @@ func (t *Trader) OpenLot(ctx context.Context, l Lot, duration time.Duration) (*L
 	}
 
 	if err := cmp.Or(demand(now < ends, "a lot lasts at least a second"), l.check(n)); err != nil {
+		return nil, err
+	}
+
+	var err error
+	if l.Royalty, err = t.Node.RoyaltyDue(ctx, l.Item, l.Seller, l.Mint); err != nil {
 		return nil, err
 	}
 
@@ -125,6 +130,10 @@ func (t *Trader) BidOnItem(
 	err := l.check(t.File.Intents())
 	if err == nil {
 		l.Seller, _, err = t.itemOwner(ctx, item)
+	}
+
+	if err == nil {
+		l.Royalty, err = t.Node.RoyaltyDue(ctx, item, l.Seller, mint)
 	}
 
 	if err != nil {

@@ -72,6 +72,17 @@ func drawBidVectors(t *testing.T, n *intent.Network) bidVectors {
 	with := func(change func(*Bid)) string { return sampleBid(t, n, false, change) }
 	plain := with(func(*Bid) {})
 
+	resale := func(rate uint64, change func(*Bid)) string {
+		return with(func(b *Bid) {
+			issuer, _ := bidKey(4, false)
+			b.Lot.Item = issuer.String() + "/axe"
+			b.Lot.Royalty = rate
+			change(b)
+		})
+	}
+	withRoyalty := resale(500, func(*Bid) {})
+	withoutRoyalty := resale(0, func(*Bid) {})
+
 	return bidVectors{Valid: []bidVector{
 		{Why: "a bid on a lot", Link: plain},
 		{Why: "off-chain messages", Link: sampleBid(t, n, true, func(*Bid) {})},
@@ -80,6 +91,17 @@ func drawBidVectors(t *testing.T, n *intent.Network) bidVectors {
 			b.Lot.Sig = intent.Signature{}
 			b.Lot.Opened = b.Lot.Ends
 			b.Lot.Tries = 1
+		})},
+		{Why: "a royalty", Link: withRoyalty},
+		{Why: "a direct bid whose royalty rounds down", Link: resale(1234, func(b *Bid) {
+			b.Lot.Least, b.Lot.Step, b.Amount = 999, 1, 999
+			b.Lot.Sig = intent.Signature{}
+			b.Lot.Opened = b.Lot.Ends
+			b.Lot.Tries = 1
+		})},
+		{Why: "a royalty that rounds to 0", Link: resale(250, func(b *Bid) { b.Lot.Least, b.Amount = 39, 39 })},
+		{Why: "the highest royalty, and the issuer bids", Link: resale(2500, func(b *Bid) {
+			b.Lot.Item = b.Bidder.String() + "/axe"
 		})},
 	}, Invalid: []bidVector{
 		{Why: "below the least price", Link: with(func(b *Bid) { b.Amount = 500_000 })},
@@ -95,6 +117,13 @@ func drawBidVectors(t *testing.T, n *intent.Network) bidVectors {
 		{Why: "another amount", Link: strings.Replace(plain, "amount=2", "amount=3", 1)},
 		{Why: "a repeated value", Link: plain + "&amount=3500000"},
 		{Why: "an escape", Link: strings.Replace(plain, "/axe", "%2Faxe", 1)},
+		{Why: "a royalty above 25%", Link: resale(2501, func(*Bid) {})},
+		{Why: "a royalty although the issuer sells", Link: with(func(b *Bid) {
+			b.Lot.Royalty, b.Lot.Least, b.Amount = 1, 1, 1
+		})},
+		{Why: "a royalty of 0", Link: strings.Replace(withoutRoyalty, "&opened=", "&royalty=0&opened=", 1)},
+		{Why: "another royalty", Link: strings.Replace(withRoyalty, "royalty=500", "royalty=400", 1)},
+		{Why: "a royalty that was removed", Link: strings.Replace(withRoyalty, "&royalty=500", "", 1)},
 		{Why: "a missing buy", Link: plain[:strings.LastIndexByte(plain, '.')]},
 	}}
 }
@@ -149,7 +178,7 @@ func TestNoCharacterOfALotOrABidCanChange(t *testing.T) {
 
 	readVectors(t, "bids.json", &v)
 
-	for _, link := range []string{v.Valid[0].Lot, v.Valid[0].Link, v.Valid[2].Link} {
+	for _, link := range []string{v.Valid[0].Lot, v.Valid[0].Link, v.Valid[2].Link, v.Valid[3].Link} {
 		for at := strings.IndexByte(link, '#'); at < len(link); at++ {
 			altered := link[:at] + string(link[at]^1) + link[at+1:]
 			l, _ := ParseLot(n, altered)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -270,6 +271,19 @@ func (t *Trader) checkSeller(ctx context.Context, l *Lot) error {
 	w, err := t.Node.Wallet(ctx, l.Seller)
 	if err == nil && !slices.ContainsFunc(w.Entries, func(e Account) bool { return e.Mint == l.Mint }) {
 		return obstacle("the seller has no entry for the mint; a deposit opens one")
+	} else if err != nil {
+		return err
+	}
+
+	return t.checkRoyalty(ctx, l)
+}
+
+// checkRoyalty returns an [*ObstacleError] unless the terms have the royalty that is due now.
+func (t *Trader) checkRoyalty(ctx context.Context, l *Lot) error {
+	due, err := t.Node.RoyaltyDue(ctx, l.Item, l.Seller, l.Mint)
+	if err == nil && due != l.Royalty {
+		return obstacle("its terms have a royalty of %s, but %s is due now",
+			draft.FormatPercentage(l.Royalty), draft.FormatPercentage(due))
 	}
 
 	return err

@@ -182,7 +182,7 @@ func TestOneHistoryDoesNotCountTwiceAfterAFailover(t *testing.T) {
 		c, _ := New("slow", "liar")
 		c = c.WithTransport(delayedOthers{RoundTripper: inMemory(p.serve), delay: time.Hour, isUp: true})
 
-		if _, err := c.findRefunds(t.Context(), p.file, order); !errors.Is(err, errSlow) {
+		if _, err := c.findRefunds(t.Context(), refundOfAll(p.file, order)); !errors.Is(err, errSlow) {
 			t.Errorf("got %v, want %v", err, errSlow)
 		}
 	})

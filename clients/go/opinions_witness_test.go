@@ -98,7 +98,7 @@ func TestAnIncompleteHistoryDoesNotStandInForASlowOne(t *testing.T) {
 			}
 		}))
 
-		if _, err := c.findRefunds(t.Context(), p.file, order); !errors.Is(err, errSlow) {
+		if _, err := c.findRefunds(t.Context(), refundOfAll(p.file, order)); !errors.Is(err, errSlow) {
 			t.Errorf("got %v, want %v", err, errSlow)
 		}
 	})

@@ -13,6 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -171,6 +172,10 @@ func (s earlierSearch) at(ctx context.Context, node *Client) (found []*EarlierPa
 		for _, row := range slices.Concat(page.Unsettled, page.History) {
 			if row.State == Settled && row.Height <= s.accepted {
 				return nil, cmp.Or(behind, deleted)
+			}
+
+			if row.Leg == wire.ShareLeg { // Its payment has a row of its own.
+				continue
 			}
 
 			if rows++; rows > maxEarlierRows {

@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -110,13 +111,14 @@ func (o *Outbox) writeInKeys(path, text string) error {
 	return nil
 }
 
-// An unsearchedError means that the history must be searched before a key pays.
-type unsearchedError struct{ key signingKey }
+// An unaskedError means that a node must be asked before a wish is signed. ask stores the answer in the call, and runs
+// without the outbox's lock.
+type unaskedError struct{ ask func(context.Context) }
 
-func (unsearchedError) Error() string { return "the key's earlier payments are not known yet" }
+func (unaskedError) Error() string { return "a node must be asked before the intent is signed" }
 
 // checkKey runs before the first signature of a wish. It marks a key that has used no nonce. For the payment of another
-// unmarked key, it returns the result of the call's search, or an [unsearchedError]. The caller holds o.mu.
+// unmarked key, it returns the result of the call's search, or an [unaskedError]. The caller holds o.mu.
 func (c *call) checkKey(j *job, draft *intent.Intent) error {
 	key := signingKeyOf(draft)
 	found, isSearched := c.searched[key]
@@ -129,7 +131,7 @@ func (c *call) checkKey(j *job, draft *intent.Intent) error {
 	case draft.Kind != intent.Pay || j.isRefund():
 		return nil
 	case !isSearched:
-		return unsearchedError{key: key}
+		return unaskedError{ask: func(ctx context.Context) { c.searched[key] = c.searchEarlier(ctx, key) }}
 	case found != nil:
 		return found
 	default:

@@ -39,30 +39,30 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 
 		if err != nil {
 			c.each(jobs, func(*job) error { return fmt.Errorf("asking for the next nonce: %w", err) })
-		} else if unsearched := c.signInOrder(jobs); unsearched != nil {
-			c.searched[*unsearched] = c.searchEarlier(ctx, *unsearched)
+		} else if ask := c.signInOrder(jobs); ask != nil {
+			ask(ctx)
 		}
 	}
 }
 
-// signInOrder signs jobs up to the first whose key needs a search for earlier payments, and returns that key, or nil.
-// The remaining jobs stay due, and get fresh nonces after the search.
-func (c *call) signInOrder(jobs []*job) (unsearched *signingKey) {
+// signInOrder signs jobs up to the first that needs an answer from a node, and returns that question, or nil.
+// The remaining jobs stay due, and get fresh nonces after the answer.
+func (c *call) signInOrder(jobs []*job) (ask func(context.Context)) {
 	c.each(jobs, func(j *job) error {
-		if unsearched != nil {
+		if ask != nil {
 			return nil
 		}
 
 		err := c.signFirst(j)
-		if e, ok := errors.AsType[unsearchedError](err); ok {
-			unsearched = &e.key
+		if e, ok := errors.AsType[unaskedError](err); ok {
+			ask = e.ask
 			return nil
 		}
 
 		return err
 	})
 
-	return unsearched
+	return ask
 }
 
 // retire separates a job from a record that has lost its nonce.
@@ -122,6 +122,10 @@ func (c *call) draftFirst(j *job) (draft *intent.Intent, nonce uint64, err error
 	}
 
 	if draft, err = j.Draft(nonce); err != nil {
+		return nil, 0, err
+	}
+
+	if err = c.checkSplit(draft); err != nil {
 		return nil, 0, err
 	}
 

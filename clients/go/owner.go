@@ -72,6 +72,7 @@ func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent { return o.S
 //   - A revoke cancels the key's pending sessions. If the key has no others, Send can wait for their end, and return
 //     the last cancel in place of a revoke.
 //   - A cancel of an ask that this outbox has moved cancels its successor. [Owner.CancelAsk] serves any device.
+//   - An ask gets the royalty that is due to its item's issuer.
 //   - A buy of an ask that has moved names its latest successor.
 //   - A buy cancels the wallet's asks from before it last parted with the item, and an ask is dated after that.
 func (o *Owner) SendAs(ctx context.Context, reference string, draft intent.Intent) Sent {
@@ -83,6 +84,10 @@ func (o *Owner) SendAs(ctx context.Context, reference string, draft intent.Inten
 	case draft.Kind == intent.Cancel:
 		return o.sendCancel(ctx, draft)
 	case draft.Kind == intent.Ask:
+		if err := o.addRoyalty(ctx, reference, &draft); err != nil {
+			return Sent{Err: err}
+		}
+
 		if err := o.checkCheaper(ctx, reference, &draft, nil); err != nil {
 			return Sent{Err: err}
 		}

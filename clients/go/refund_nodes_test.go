@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 func TestARefundHoldsNoLockWhileItReadsHistories(t *testing.T) {
@@ -116,7 +117,7 @@ func TestAnExpiredRefundCountsIfAPaymentTakesItsNonceMeanwhile(t *testing.T) {
 		pause(t.Context(), time.Hour)
 
 		payment, _ := p.box.node.refundable(t.Context(), p.file, order)
-		r := refund{file: p.file, payment: payment, memo: RefundPartMemo(order, "b"), amount: 1}
+		r := refund{file: p.file, payment: payment, wallet: *payment.Intent.To, memo: RefundPartMemo(order, "b"), amount: 1}
 		draft := p.lost[0].Intent
 		draft.Nonce++
 
@@ -124,4 +125,9 @@ func TestAnExpiredRefundCountsIfAPaymentTakesItsNonceMeanwhile(t *testing.T) {
 			t.Errorf("got %+v, want %v", got, ErrRefund)
 		}
 	})
+}
+
+// refundOfAll returns the whole refund of a payment by its payee.
+func refundOfAll(f *network.File, p *Payment) refund {
+	return refund{file: f, payment: p, wallet: *p.Intent.To, memo: RefundMemo(p.ID), amount: p.Intent.Amount}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"strconv"
 	"strings"
@@ -41,7 +42,10 @@ type WebhookEvent struct {
 	Height uint64
 	// Payments are those to the wallet. What it has paid, sold or earned as fees is left out.
 	Payments []WebhookPayment
-	// Unreadable has further payments, in mints that the network file lacks. `paradox network update` gets those.
+	// Shares are what the wallet has received of other wallets' payments and sales. None of them pays a request.
+	Shares []WebhookShare
+	// Unreadable has further payments and shares, in mints that the network file lacks. `paradox network update` gets
+	// those mints.
 	Unreadable []intent.ID
 }
 
@@ -54,8 +58,27 @@ type WebhookPayment struct {
 	Memo   string
 }
 
+// A WebhookShare is a share of a payment or a sale in a [WebhookEvent], such as a commission or a royalty.
+type WebhookShare struct {
+	// ID and Kind are those of the payment or the buy, and From is the wallet that has paid.
+	ID             intent.ID
+	Kind           intent.Kind
+	From, To, Mint intent.Key
+	// Amount is the share, in base units.
+	Amount uint64
+	Memo   string
+}
+
 // Pays reports whether the payment has a request's payee, mint and reference, and at least its amount.
+//
+// A webhook shows only what one wallet has received, so it cannot tell whether a request with shares is paid. For such
+// a request, Pays logs an error and returns false: use [Client.FindPayment].
 func (p WebhookPayment) Pays(r *Request) bool {
+	if len(r.shares()) > 0 {
+		slog.Error("a webhook cannot show that a request with shares is paid, so call FindPayment", "reference", r.Reference)
+		return false
+	}
+
 	return r.Reference != "" && p.Memo == r.Reference && p.To == r.To && p.Mint == r.Mint && p.Amount >= r.Amount
 }
 
@@ -123,7 +146,8 @@ func parseWebhook(n *intent.Network, body []byte) (*WebhookEvent, error) {
 	}
 	e := &WebhookEvent{Type: m.Type, Height: data.Height}
 	for _, i := range data.Intents {
-		if i.Kind != intent.Pay || i.Direction != wire.Inward {
+		isShare := i.Leg == wire.ShareLeg
+		if (i.Kind != intent.Pay && !isShare) || i.Direction != wire.Inward {
 			continue
 		}
 		if i.Counterparty == nil || i.Mint == nil || i.Amount == nil {
@@ -131,6 +155,13 @@ func parseWebhook(n *intent.Network, body []byte) (*WebhookEvent, error) {
 		}
 		if _, ok := n.MintOf(*i.Mint); !ok {
 			e.Unreadable = append(e.Unreadable, i.ID)
+			continue
+		}
+
+		if isShare {
+			e.Shares = append(e.Shares, WebhookShare{
+				ID: i.ID, Kind: i.Kind, From: *i.Counterparty, To: data.Wallet, Mint: *i.Mint, Amount: *i.Amount, Memo: i.Memo,
+			})
 			continue
 		}
 

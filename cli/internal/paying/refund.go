@@ -11,6 +11,8 @@ import (
 // A RefundOrder is a refund that a command wants sent.
 type RefundOrder struct {
 	Payment intent.ID
+	// Paid is the intent of that payment.
+	Paid *intent.Intent
 	// Reference names one of several refunds of the payment, or is empty.
 	Reference string
 	// Draft is the refund apart from its nonce and times, which the outbox chooses.
@@ -53,10 +55,12 @@ func (p *Payer) Refund(ctx context.Context, order RefundOrder) *Outcome {
 		defer box.Close()
 
 		return box.WithUpkeep(upkeep).RefundWith(
-			limited, p.File, order.Draft.SigningKey(), sign, order.Payment, order.Draft.Amount, order.Reference)
+			limited, p.File, order.Draft.From, order.Draft.SigningKey(), sign, order.Payment, order.Draft.Amount,
+			order.Reference)
 	}
 
-	out := &Outcome{payer: p, order: Order{Intent: order.Draft, Reference: order.Draft.Memo}}
+	stored := client.RefundReference(order.Paid, order.Draft.From, order.Draft.Memo)
+	out := &Outcome{payer: p, order: Order{Intent: order.Draft, Reference: stored}}
 	out.Sent = p.resend(limited, &order.Draft, submit)
 
 	return out
