@@ -135,6 +135,7 @@ func (c bidPlaceCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		royalty := t.royaltyOf(ctx, lot)
 		price := client.Price{Kind: client.BidPrice, Item: lot.Item, Mint: lot.Mint, Amount: amount}
 		t.warnOfStanding(ctx, t.trader, price, known...)
 
@@ -142,6 +143,8 @@ func (c bidPlaceCmd) Run(ctx context.Context, a *app) error {
 			m, _ := t.net.MintOf(lot.Mint)
 			fmt.Fprintf(w, "bid      %s, and a fee of %s\nfor      %s\n",
 				formatAmount(amount, m), formatAmount(intent.Fee(amount, t.net.FeeBps), m), lot.Item)
+
+			bidding.PrintRoyalty(w, m, royalty, amount)
 
 			if lot.Ends != 0 {
 				fmt.Fprintf(w, "ends     %s\n", formatMoment(lot.Ends))
@@ -152,6 +155,22 @@ func (c bidPlaceCmd) Run(ctx context.Context, a *app) error {
 
 		return c.deal(ctx, t, show, func(ctx context.Context) error { return c.place(ctx, t, lot, amount, known) })
 	})
+}
+
+// royaltyOf returns the rate to show for a lot, or for the terms of a direct bid. Placing the bid reports any error.
+func (t *trade) royaltyOf(ctx context.Context, l *client.Lot) uint64 {
+	if l.Ends != 0 {
+		return l.Royalty
+	}
+
+	item, err := t.node.Item(ctx, l.Item, "")
+	if err != nil {
+		return 0
+	}
+
+	rate, _ := t.node.RoyaltyDue(ctx, l.Item, *cmp.Or(item.ConfirmedOwner, &item.Owner), l.Mint)
+
+	return rate
 }
 
 // terms returns the lot and the price. For a direct bid, the lot has only the item and the mint.

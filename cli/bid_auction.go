@@ -53,11 +53,16 @@ func (c auctionOpenCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		if l.Royalty, err = t.node.RoyaltyDue(ctx, l.Item, t.trader.Key, l.Mint); err != nil {
+			return err
+		}
+
 		t.warnOfStanding(ctx, t.trader, client.Price{Kind: client.LotPrice, Item: l.Item, Mint: l.Mint, Amount: l.Least})
 
 		show := func(w io.Writer) {
 			m, _ := t.net.MintOf(l.Mint)
 			fmt.Fprintf(w, "auction  %s\nfrom     %s, for %s\n", l.Item, formatAmount(l.Least, m), timetext.Duration(c.For))
+			bidding.PrintRoyalty(w, m, l.Royalty, l.Least)
 			t.showCard(ctx, w, l.Item, intent.Key{})
 		}
 

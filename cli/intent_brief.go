@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/budgets"
@@ -60,7 +61,7 @@ func briefFields(n *intent.Network, i *intent.Intent) [][2]string {
 		item = formatAmount(i.Quantity, m)
 	}
 
-	what := money(i.Amount)
+	what := money(i.Total())
 	if i.Kind == intent.Cancel {
 		what = fmt.Sprintf("the intent with nonce %d", i.Nonce)
 	}
@@ -74,11 +75,12 @@ func briefFields(n *intent.Network, i *intent.Intent) [][2]string {
 		payees = budgets.Payees(i.Payees, ", ")
 	}
 
-	return [][2]string{
-		{string(i.Kind), what}, {"item", item}, {"ask", textOf(i.Ask)}, {"to", textOf(i.To)}, {"fee", money(i.Fee)},
-		{"limit", limit}, {"payees", payees}, {"actions", joinActions(i.Actions)}, {"memo", i.Memo},
-		{"from", i.From.String()}, {"signer", textOf(i.Signer)},
-	}
+	head := [][2]string{{string(i.Kind), what}, {"item", item}, {"ask", textOf(i.Ask)}, {"to", textOf(i.To)}}
+
+	return slices.Concat(head, splitFields(n, i), [][2]string{
+		{"fee", money(i.Fee)}, {"limit", limit}, {"payees", payees}, {"actions", joinActions(i.Actions)},
+		{"memo", i.Memo}, {"from", i.From.String()}, {"signer", textOf(i.Signer)},
+	})
 }
 
 func joinActions(actions []intent.Action) string {

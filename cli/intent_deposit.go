@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
@@ -21,13 +22,19 @@ func lackingEntry(r client.Result, i *intent.Intent) intent.Key {
 		return *i.To
 	}
 
+	for k, s := range i.Shares { // The field is the same for all shares, so the detail has the wallet's key.
+		if r.Field == sharesField && (k == len(i.Shares)-1 || strings.Contains(r.Detail, s.To.String())) {
+			return s.To
+		}
+	}
+
 	return i.From
 }
 
 // awaitsEntry reports whether an intent is refused for want of an entry that the vault already has. The
 // network counts that entry, and the deposit that opened it, as soon as the cluster has finalised them.
 func (k *intentSubmitter) awaitsEntry(ctx context.Context, r client.Result, i *intent.Intent) bool {
-	if r.Code != intent.NoEntry || r.Closing || i.Mint == nil {
+	if r.Code != intent.NoEntry || r.Closing || i.Mint == nil || concernsSharesOfAsk(r, i) {
 		return false
 	}
 
@@ -64,7 +71,7 @@ func (k *intentSubmitter) noteRetry(ctx context.Context, r client.Result, i *int
 		k.a.note("%s: %s; submitting it again for up to %s\n", r.Code, k.inSymbols(r.Detail), limit)
 	}
 
-	if isUnderWay || r.Code != intent.NoEntry || r.Closing || i.Mint == nil {
+	if isUnderWay || r.Code != intent.NoEntry || r.Closing || i.Mint == nil || concernsSharesOfAsk(r, i) {
 		return
 	}
 

@@ -62,7 +62,11 @@ func (k *intentSubmitter) checkDebit(ctx context.Context, i *intent.Intent) erro
 
 // checkNewDebit is checkDebit for a signed intent. One that the node knows is not new.
 func (k *intentSubmitter) checkNewDebit(ctx context.Context, s *intent.Signed) error {
-	refusal := k.checkDebit(ctx, &s.Intent)
+	return k.unlessKnown(ctx, s, k.checkDebit(ctx, &s.Intent))
+}
+
+// unlessKnown returns the refusal of a signed intent, or nil if the node knows the intent already.
+func (k *intentSubmitter) unlessKnown(ctx context.Context, s *intent.Signed, refusal error) error {
 	if refusal == nil {
 		return nil
 	}

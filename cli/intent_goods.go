@@ -60,6 +60,8 @@ func (k *intentSubmitter) showGoods(w io.Writer, i *intent.Intent) {
 
 	fmt.Fprintf(w, "%-9s%s\n", "seller", book.Label(&ask.From))
 
+	printPayees(w, k.net, &ask.Intent)
+
 	if ask.Memo != "" {
 		fmt.Fprintf(w, "The seller says: %q\n", ask.Memo)
 	}

@@ -22,12 +22,13 @@ type intentListCmd struct {
 
 // pendingIntent is an intent that waits, and why.
 type pendingIntent struct {
-	ID     intent.ID   `json:"id"`
-	Kind   string      `json:"kind,omitempty"`
-	Amount string      `json:"amount,omitempty"` // base units
-	Mint   string      `json:"mint,omitempty"`
-	Code   intent.Code `json:"code,omitempty"`
-	Detail string      `json:"detail,omitempty"`
+	ID     intent.ID     `json:"id"`
+	Kind   string        `json:"kind,omitempty"`
+	Amount string        `json:"amount,omitempty"` // base units
+	Mint   string        `json:"mint,omitempty"`
+	Shares []listedShare `json:"shares,omitempty"`
+	Code   intent.Code   `json:"code,omitempty"`
+	Detail string        `json:"detail,omitempty"`
 
 	Confirmed bool `json:"confirmed,omitempty"`
 }
@@ -78,7 +79,9 @@ func (l intentListCmd) Run(ctx context.Context, a *app) error {
 
 		rows := make([]row, len(list))
 		for i, p := range list {
-			rows[i] = row{[]string{p.Kind, p.formatAmount(k.net)}, [][2]string{{"intent", p.ID.String()}, {"waits", p.reason()}}}
+			details := [][2]string{{"intent", p.ID.String()}, {"waits", p.reason()}}
+			details = append(details, shareDetails(p.Shares, "", p.Mint, k.net.Mints, contacts{})...)
+			rows[i] = row{[]string{p.Kind, p.formatAmount(k.net)}, details}
 		}
 		printRows(out, []string{"kind", "amount"}, rows)
 	})
@@ -86,9 +89,13 @@ func (l intentListCmd) Run(ctx context.Context, a *app) error {
 
 func newPendingIntent(s *client.IntentStatus) pendingIntent {
 	p := pendingIntent{ID: s.ID}
-	var fields struct{ Kind, Amount, Mint string }
+	var fields struct {
+		Kind, Amount, Mint string
+		Shares             []listedShare
+	}
 	if json.Unmarshal(s.Intent, &fields) == nil { // without its fields, an intent still has its id and its reason
 		p.Kind, p.Amount, p.Mint = fields.Kind, fields.Amount, fields.Mint
+		p.Shares = fields.Shares
 	}
 	if s.Pending != nil {
 		p.Code, p.Detail = s.Pending.Code, s.Pending.Detail

@@ -47,6 +47,10 @@ func (k *intentSubmitter) hintsFor(r client.Result, i *intent.Intent) []usererr.
 	switch {
 	case i.Kind == intent.Session && (r.Code == intent.UnknownSession || r.Code == intent.SessionVolume):
 		return nil // No honest node says that of an opening, and the usual remedy is a further one.
+	case concernsSharesOfAsk(r, i):
+		return inProse("the ask's shares cannot be paid as they were signed, so its seller must sign a new ask")
+	case r.Code == intent.AskMismatch && r.Field == sharesField:
+		return inProse("sign the ask again with the royalty that is due, which paradox intent ask adds unless it is offline")
 	case r.Closing, r.Code == intent.NoEntry:
 		return k.hintsForEntry(r, i)
 	case r.Code == intent.Expired:
@@ -85,10 +89,12 @@ func (k *intentSubmitter) hintsForEntry(r client.Result, i *intent.Intent) []use
 		return []usererr.Hint{
 			usererr.Repeat("the vault has the entry, and the node has not counted it yet; repeat the command later"),
 		}
-	case r.Field == "to" && i.To != nil:
+	case lackingEntry(r, i) != i.From:
+		payee := lackingEntry(r, i).String()
+
 		return []usererr.Hint{
 			usererr.Prose(advice.StaysInVault),
-			usererr.Command("let the payee deposit, or open the entry yourself", "wallet", "open", i.To.String(), mint.Symbol),
+			usererr.Command("let the payee deposit, or open the entry yourself", "wallet", "open", payee, mint.Symbol),
 			usererr.Repeat("then repeat the command"),
 		}
 	}
@@ -100,7 +106,7 @@ func (k *intentSubmitter) hintsForEntry(r client.Result, i *intent.Intent) []use
 
 	deposit := usererr.Prose("%s: paradox deposit AMOUNT %s", text, mint.Symbol)
 	if i.Kind == intent.Pay || i.Kind == intent.Buy {
-		deposit = ownersStep(k.isOwner(i), text, strings.Fields("deposit "+formatAmount(i.Amount+i.Fee, mint))...)
+		deposit = ownersStep(k.isOwner(i), text, strings.Fields("deposit "+formatAmount(i.Total()+i.Fee, mint))...)
 	}
 
 	return append(inProse(k.successor), deposit, later)

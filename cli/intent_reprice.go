@@ -17,7 +17,9 @@ type intentRepriceCmd struct {
 
 func (intentRepriceCmd) Help() string {
 	return `It cancels the ask, waits for that, and offers the same at the new price. If the ask is sold first, it fails
-and offers nothing. Repeating the command makes no further ask.`
+and offers nothing. Repeating the command makes no further ask.
+
+Each commission keeps its proportion of the price, and the new ask has the royalty that is due now.`
 }
 
 func (r intentRepriceCmd) Run(ctx context.Context, a *app) error {
@@ -55,6 +57,7 @@ func (r intentRepriceCmd) Run(ctx context.Context, a *app) error {
 			return nil, err
 		}
 
+		ask.Shares = draft.CommissionsAt(&old.Intent, ask.Amount)
 		ask.Created = k.frame.Now.Unix()
 		ask.Expires = ask.Created + cmp.Or(int64(r.Life.Seconds()), old.Expires-old.Created)
 

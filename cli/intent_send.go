@@ -45,6 +45,9 @@ func (s intentSendCmd) Run(ctx context.Context, a *app) error {
 		if err := k.checkNewDebit(ctx, i); err != nil {
 			return err
 		}
+		if err := k.unlessKnown(ctx, i, k.node.CheckSplit(ctx, k.net, &i.Intent)); err != nil {
+			return err
+		}
 	}
 
 	if err := k.checkCheaperOfList(ctx, list); err != nil {
@@ -168,6 +171,7 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 		h.Text, _ = i.Text(k.net) // cannot fail: the signature was verified over the text
 		if !a.json {
 			fmt.Fprintf(a.out, "%s\n\n%s\n", h.Text, validity(&i.Intent))
+			printPayees(a.out, k.net, splitBehind(ctx, k.node, k.net, &i.Intent))
 		}
 	}
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/sheets/payout"
 )
@@ -31,39 +32,54 @@ func (f offCurveFlag) allow(unfit error) error {
 	return payout.ExplainOffCurve(unfit)
 }
 
-// checkRecipient checks the wallet to which an intent gives money or an item. It asks the cluster only
-// about the vault's program and an address that has no key.
+// checkRecipient checks each wallet to which an intent gives money or an item. The seller has not chosen the wallet of
+// a royalty, so that is left out.
 func (f offCurveFlag) checkRecipient(ctx context.Context, k *intentSubmitter, i *intent.Intent) error {
-	if !i.Gives() || (wallet.HasKey(*i.To) && *i.To != k.file.ProgramID) {
+	for _, s := range draft.Commissions(i) {
+		if err := f.checkAddress(ctx, k, i.Kind, s.To); err != nil {
+			return err
+		}
+	}
+
+	if !i.Gives() {
 		return nil
 	}
 
-	if wallet.OwnAddresses(k.file)[*i.To] {
+	return f.checkAddress(ctx, k, i.Kind, *i.To)
+}
+
+// checkAddress checks one recipient. It asks the cluster only about the vault's program and an address that has no key.
+func (f offCurveFlag) checkAddress(ctx context.Context, k *intentSubmitter, kind intent.Kind, to intent.Key) error {
+	if wallet.HasKey(to) && to != k.file.ProgramID {
+		return nil
+	}
+
+	if wallet.OwnAddresses(k.file)[to] {
 		return fmt.Errorf("%w: what %s gets is lost; paradox deposit adds to your own balance",
-			wallet.ErrVaultAccount, i.To)
+			wallet.ErrVaultAccount, to)
 	}
 
 	if k.node != nil && len(k.config.Chain.RPC)+len(k.file.RPC) > 0 {
-		unfit, err := askAboutPayee(ctx, k.a, *i.To)
+		unfit, err := askAboutPayee(ctx, k.a, to)
 		if err == nil {
-			return f.allow(unfit[*i.To])
+			return f.allow(unfit[to])
 		}
 
 		if !f.AllowOffCurve { // An entry is no proof, since anyone can open one for the settings of a multisig.
 			return fmt.Errorf("%s has no key, and the cluster has not shown whether a program can sign for it, "+
-				"so nothing was signed or sent; try again: %w", i.To, err)
+				"so nothing was signed or sent; try again: %w", to, err)
 		}
 	}
 
-	if i.Kind == intent.Issue {
+	if kind == intent.Issue {
 		return f.allow(fmt.Errorf("%w: %s is off the curve, and the cluster has not confirmed an account there",
-			wallet.ErrOffCurve, i.To))
+			wallet.ErrOffCurve, to))
 	}
 
 	// Unlike an item, money reaches only an address with an entry, and that shows that the address is meant.
 	if !f.AllowOffCurve {
 		k.a.note("No key can sign for %s, and the cluster has not confirmed an account there. Unless it belongs to a "+
-			"program, such as a multisig's vault, what it gets is lost.\n\n", i.To)
+			"program, such as a multisig's vault, what it gets is lost.\n\n", to)
 	}
 
 	return nil

@@ -43,7 +43,9 @@ moved to a new nonce. An order by price compares the prices per unit within each
 
 If the node has catalogues, the line "origin" says "from the studio" or "resale", with the domain that lists the item.
 Any other item, such as a copy of the same name, is "not listed here". If the output is not a terminal, the origins go
-to standard error.`
+to standard error.
+
+A terminal and --json also show each ask's shares, such as a royalty. They come out of the price.`
 }
 
 const (
@@ -63,6 +65,8 @@ type openAsk struct {
 	Seller   string    `json:"seller"`
 	Expires  int64     `json:"expires"`
 	Buyable  bool      `json:"buyable"`
+	// Shares come out of the price.
+	Shares []listedShare `json:"shares,omitempty"`
 
 	// origin tells a copy from an original. The table omits it if it is empty.
 	origin string
@@ -128,7 +132,7 @@ func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
 	}
 	return a.print(list, func(w io.Writer) {
 		showOrigins(ctx, a, node, list)
-		asksTable(w, list, n.Mints, book)
+		asksTable(w, withSharesFor(a, list), n.Mints, book)
 	})
 }
 
@@ -153,6 +157,19 @@ func showOrigins(ctx context.Context, a *app, node *client.Client, list []openAs
 			a.note("%s: %s\n", sanitize.Line(list[k].Item), origin)
 		}
 	}
+}
+
+// withSharesFor returns a list for a table. Only a terminal gets the shares, because a script may rely on three lines
+// per ask.
+func withSharesFor(a *app, list []openAsk) []openAsk {
+	list = slices.Clone(list)
+	for k := range list {
+		if !a.outTTY {
+			list[k].Shares = nil
+		}
+	}
+
+	return list
 }
 
 // goods returns the API's parameter for each list to read. A node sorts items and tokens by price separately.
@@ -203,6 +220,7 @@ func newOpenAsk(o *client.OpenAsk) openAsk {
 	var f struct {
 		Item, Quantity, Amount, Mint, From string
 		Expires                            int64
+		Shares                             []listedShare
 	}
 	if json.Unmarshal(o.Intent, &f) == nil { // without its fields, an ask still has its id
 		out.Item = f.Item
@@ -211,6 +229,7 @@ func newOpenAsk(o *client.OpenAsk) openAsk {
 		out.Mint = f.Mint
 		out.Seller = f.From
 		out.Expires = f.Expires
+		out.Shares = f.Shares
 	}
 	return out
 }
@@ -245,7 +264,8 @@ func asksTable(w io.Writer, list []openAsk, mints []intent.Mint, book contacts) 
 		}
 		rows[i] = row{
 			[]string{sanitize.Line(item), sanitize.Line(price), time.Unix(x.Expires, 0).UTC().Format("2006-01-02 15:04")},
-			[][2]string{{"seller", seller}, {"ask", x.ID.String()}, {"origin", x.origin}},
+			append([][2]string{{"seller", seller}, {"ask", x.ID.String()}, {"origin", x.origin}},
+				shareDetails(x.Shares, x.Item, x.Mint, mints, book)...),
 		}
 	}
 	printRows(w, []string{"item", "price", "until (UTC)"}, rows)
@@ -346,6 +366,9 @@ func (c itemsCmd) showItem(ctx context.Context, a *app, node *client.Client, hom
 	return a.print(item, func(w io.Writer) {
 		fmt.Fprintf(w, "item   %s\nexists %s\nowner  %s\n",
 			sanitize.Line(item.Item), placeOf(item.Item), book.Label(&item.Owner))
+		if item.Royalty != 0 {
+			fmt.Fprintf(w, "resale pays the issuer a royalty of %s\n", draft.FormatPercentage(uint64(item.Royalty)))
+		}
 		if item.ConfirmedOwner != nil {
 			fmt.Fprintf(w, "buyer  %s; the purchase is confirmed\n", book.Label(item.ConfirmedOwner))
 		}

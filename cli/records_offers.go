@@ -84,7 +84,9 @@ func (r *foldingReader) History(
 	}
 
 	for _, x := range paying.Unsettled {
-		isSame := func(y client.Happening) bool { return textOf(x.ID) == textOf(y.ID) }
+		isSame := func(y client.Happening) bool { // A payment has a row for each of its payees.
+			return textOf(x.ID) == textOf(y.ID) && textOf(x.Counterparty) == textOf(y.Counterparty)
+		}
 		if !slices.ContainsFunc(page.Unsettled, isSame) {
 			page.Unsettled = append(page.Unsettled, x)
 		}

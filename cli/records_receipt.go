@@ -74,6 +74,7 @@ func (r receiptVerifyCmd) Run(ctx context.Context, a *app, c *config.Loaded) err
 	if err := r.checkFinality(ctx, a, f, report); err != nil {
 		return err
 	}
+	report.Payees = r.payees(ctx, a, f, report, asked)
 	if err := a.print(report, func(w io.Writer) { printProof(w, report, f) }); err != nil {
 		return err
 	}
@@ -125,6 +126,26 @@ func (r *receiptVerifyCmd) read(ctx context.Context, a *app) (data []byte, asked
 		r.Receipt = id.String()
 	}
 	return data, true, r.explainUnreachable(err)
+}
+
+// payees returns who gets what of a proven intent with shares. The shares of a buy are in its ask, which only a node
+// can show. asked reports whether a node has given the proof.
+func (r receiptVerifyCmd) payees(
+	ctx context.Context, a *app, f *network.File, p *proof.Report, asked bool,
+) []proof.Payee {
+	if p.Signed == nil {
+		return nil
+	}
+
+	split := &p.Signed.Intent
+	if split.Kind == intent.Buy && (asked || r.Node != "") {
+		if node, err := r.connect(ctx, a); err == nil { // The proof holds without the ask.
+			defer node.Close()
+			split = splitBehind(ctx, node, f.Intents(), split)
+		}
+	}
+
+	return payeesOf(split)
 }
 
 // checkCommittee refuses a proof by members who had been replaced. asked reports whether a node gave it.
@@ -202,6 +223,7 @@ func printProof(w io.Writer, p *proof.Report, f *network.File) {
 	if p.Intent != "" {
 		fmt.Fprintf(w, "\n  %s\n", strings.ReplaceAll(strings.TrimSpace(p.Intent), "\n", "\n  "))
 		fmt.Fprintf(w, "\n%s\n", validity(&p.Signed.Intent))
+		printFields(w, payeeFields(f.Intents(), p.Signed.Mint, p.Payees))
 	}
 
 	for _, list := range []struct {

@@ -148,7 +148,7 @@ func statementIntents(w io.Writer, list []client.StatementIntent, units func(min
 		}
 
 		amount, fee := units(x.Mint, decimalOf(x.Amount)), units(x.Mint, decimalOf(x.Fee))
-		rows[i] = row{[]string{sanitize.Line(x.Direction), sanitize.Line(string(x.Kind)), amount, fee},
+		rows[i] = row{[]string{sanitize.Line(x.Direction), sanitize.Line(kindOfLeg(string(x.Kind), x.Leg)), amount, fee},
 			[][2]string{{"with", book.Label(x.Counterparty)}, {"item", sanitize.Line(item)}, {"intent", x.ID.String()}}}
 	}
 

@@ -32,7 +32,10 @@ func (refundCmd) Help() string {
 
 You can repeat the command, also from another home: it reports an earlier refund with the same reference, or the one
 without any, and makes no other. All refunds of a payment together are at most its amount. The command signs nothing if
-the node lacks heights that may have an earlier refund. A refund that has expired unpaid is signed anew.`
+the node lacks heights that may have an earlier refund. A refund that has expired unpaid is signed anew.
+
+If the payment had shares, each payee refunds only its own part, with its own key or with --from. The command names the
+other payees and what they have received.`
 }
 
 func (r refundCmd) Run(ctx context.Context, a *app) error {
@@ -57,16 +60,22 @@ func (r refundCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 
-	i, err := r.draft(ctx, k, id)
+	paid, err := fetchPayment(ctx, k, id, r.Timeout)
 	if err != nil {
 		return k.explainUnreachable(err)
+	}
+
+	i, err := r.draft(k, paid)
+	if err != nil {
+		return err
 	}
 
 	if err := k.checkStays(i); err != nil {
 		return err
 	}
 
-	out := s.payer(k, i.Kind).Refund(ctx, paying.RefundOrder{Payment: id, Reference: r.Reference, Draft: *i})
+	order := paying.RefundOrder{Payment: id, Paid: &paid.Intent, Reference: r.Reference, Draft: *i}
+	out := s.payer(k, i.Kind).Refund(ctx, order)
 
 	switch {
 	case errors.Is(out.Err, paying.ErrReadOnly):
@@ -81,15 +90,14 @@ func (r refundCmd) Run(ctx context.Context, a *app) error {
 }
 
 // draft returns the refund of a payment, and tells the user what that payment was.
-func (r refundCmd) draft(ctx context.Context, k *intentSubmitter, id intent.ID) (*intent.Intent, error) {
-	paid, err := fetchPayment(ctx, k, id, r.Timeout)
-	if err != nil {
-		return nil, err
-	}
-
+func (r refundCmd) draft(k *intentSubmitter, paid *intent.Signed) (_ *intent.Intent, err error) {
 	m, _ := k.net.MintOf(*paid.Mint) // The payment has a text, so the network has its mint.
 
 	base := paid.Amount
+	if *paid.To != k.frame.From {
+		base = paid.ShareOf(k.frame.From)
+	}
+
 	if r.Amount != nil {
 		if base, err = draft.Amount(*r.Amount, m); err != nil {
 			return nil, err
@@ -102,14 +110,21 @@ func (r refundCmd) draft(ctx context.Context, k *intentSubmitter, id intent.ID) 
 	}
 
 	k.a.note("The payment was %s from %s, signed %s.\n\n",
-		formatAmount(paid.Amount, m), book.Label(&paid.From), formatMoment(paid.Created))
+		formatAmount(paid.Total(), m), book.Label(&paid.From), formatMoment(paid.Created))
+
+	for _, p := range payeesOf(&paid.Intent) {
+		if p.To != k.frame.From {
+			k.a.note("%s has received %s of it, which only that wallet can refund.\n\n",
+				book.Label(&p.To), formatAmount(p.Amount, m))
+		}
+	}
 
 	units := strings.TrimSuffix(formatAmount(base, m), " "+m.Symbol)
 
 	return k.frame.Pay(k.net, units, m.Mint.String(), paid.From.String())
 }
 
-// fetchPayment returns an intent if it is a payment to the wallet that the command signs for.
+// fetchPayment returns an intent if it is a payment with a part for the wallet that the command signs for.
 func fetchPayment(ctx context.Context, k *intentSubmitter, id intent.ID, limit time.Duration) (*intent.Signed, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -121,7 +136,7 @@ func fetchPayment(ctx context.Context, k *intentSubmitter, id intent.ID, limit t
 		return nil, fmt.Errorf("asking for the payment %s: %w", id, err)
 	case paid.Kind != intent.Pay:
 		return nil, badInput("%s is %s, and only a payment can be refunded", id, paid.Kind.WithArticle())
-	case *paid.To != k.frame.From:
+	case *paid.To != k.frame.From && paid.ShareOf(k.frame.From) == 0:
 		return nil, badInput("%s was paid to %s, not to %s; use that wallet's key, or its session key with --from",
 			id, paid.To, k.frame.From)
 	}

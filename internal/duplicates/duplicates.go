@@ -52,8 +52,9 @@ func TagOf(detail string) string {
 // Terms are what two rival payments have in common, beside the name of their wish.
 type Terms struct {
 	From, To, Mint [32]byte
-	Amount         uint64
-	Memo           string
+	// Amount includes any shares, so two payments of one price are rivals however they divide it.
+	Amount uint64
+	Memo   string
 }
 
 // A Payment is what the watch needs to know of an intent.

@@ -50,7 +50,7 @@ func paymentsOf(all []parsed) []*duplicates.Payment {
 			continue
 		}
 
-		terms := duplicates.Terms{From: s.From, To: *s.To, Mint: *s.Mint, Amount: s.Amount, Memo: s.Memo}
+		terms := duplicates.Terms{From: s.From, To: *s.To, Mint: *s.Mint, Amount: s.Total(), Memo: s.Memo}
 		payments[i] = &duplicates.Payment{Terms: terms, Nonce: s.Nonce, Created: s.Created}
 	}
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/timetext"
@@ -118,6 +119,7 @@ type View struct {
 	Mint    intent.Key  `json:"mint"`
 	Amount  uint64      `json:"amount,string"`
 	Step    uint64      `json:"step,string,omitempty"`
+	Royalty uint64      `json:"royalty,omitempty"` // hundredths of a percent
 	Ends    int64       `json:"ends"`
 	Expires int64       `json:"expires"`
 	*client.BidStatus
@@ -127,7 +129,7 @@ type View struct {
 func OfLot(n *intent.Network, l *client.Lot, page string) View {
 	return View{
 		Link: l.Link(n, page), Item: l.Item, Seller: l.Seller, Mint: l.Mint, Amount: l.Least, Step: l.Step,
-		Ends: l.Ends, Expires: l.Expires,
+		Royalty: l.Royalty, Ends: l.Ends, Expires: l.Expires,
 	}
 }
 
@@ -137,7 +139,7 @@ func OfBid(n *intent.Network, b *client.Bid, page string, status *client.BidStat
 
 	return View{
 		Link: b.Link(n, page), Item: l.Item, Seller: l.Seller, Bidder: &b.Bidder, Mint: l.Mint, Amount: b.Amount,
-		Ends: l.Ends, Expires: l.Expires, BidStatus: status,
+		Royalty: l.Royalty, Ends: l.Ends, Expires: l.Expires, BidStatus: status,
 	}
 }
 
@@ -155,11 +157,24 @@ func (v View) Print(w io.Writer, n *intent.Network) {
 		fmt.Fprintf(w, "bidder   %s\nprice    %s\n", v.Bidder, price)
 	}
 
+	PrintRoyalty(w, m, v.Royalty, v.Amount)
 	fmt.Fprintf(w, "expires  %s\n", timetext.Moment(v.Expires))
 
 	if v.BidStatus != nil {
 		fmt.Fprintf(w, "state    %s: %s\n", v.State, sanitize.Line(v.Detail))
 	}
+}
+
+// PrintRoyalty says what the issuer and the seller get of a price, if the rate is not 0.
+func PrintRoyalty(w io.Writer, m intent.Mint, rate, price uint64) {
+	if rate == 0 {
+		return
+	}
+
+	due := intent.RoyaltyDue(price, rate)
+
+	fmt.Fprintf(w, "royalty  %s: of %s, the issuer gets %s and the seller %s\n", draft.FormatPercentage(rate),
+		intent.FormatUnits(price, m), intent.FormatUnits(due, m), intent.FormatUnits(price-due, m))
 }
 
 // A List is the answer of a command that shows lots or bids.
@@ -224,6 +239,7 @@ func (o Outcome) Print(w io.Writer, n *intent.Network) {
 	if v := o.Sold; v != nil {
 		m, _ := n.MintOf(v.Mint)
 		fmt.Fprintf(w, "sold     to %s for %s\nid       %s\n", v.Bidder, intent.FormatUnits(v.Amount, m), v.Sale)
+		PrintRoyalty(w, m, v.Royalty, v.Amount)
 	} else {
 		fmt.Fprintln(w, "Nothing was sold.")
 	}

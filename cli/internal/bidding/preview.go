@@ -41,7 +41,10 @@ func PreviewClosing(
 		}
 
 		if s.State != client.BidOver && s.State != client.BidUncovered {
-			return lines.String() + "best     " + offer + "\n", nil
+			fmt.Fprintf(&lines, "best     %s\n", offer)
+			PrintRoyalty(&lines, m, l.Royalty, b.Amount)
+
+			return lines.String(), nil
 		}
 
 		fmt.Fprintf(&lines, "skip     %s: %s\n", offer, sanitize.Line(s.Detail))

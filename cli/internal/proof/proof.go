@@ -44,6 +44,9 @@ type Report struct {
 	Proved       []string         `json:"proved"`
 	NotProved    []string         `json:"not_proved"`
 
+	// Payees has everyone whom a payment or a sale with shares pays, the main payee first. The caller sets it.
+	Payees []Payee `json:"payees,omitempty"`
+
 	// Uncovered has the paths of the file's fields that the check does not cover.
 	Uncovered []string `json:"uncovered,omitempty"`
 
@@ -60,6 +63,14 @@ type Report struct {
 	epochs  ledger.Epochs
 	slice   *ledger.Slice   // slice is set for a confirmation.
 	receipt json.RawMessage // receipt is set for a receipt.
+}
+
+// A Payee is a wallet with what it gets of a payment or a sale, in base units.
+type Payee struct {
+	// Role is payee or seller for the main one, and otherwise share or royalty.
+	Role   string     `json:"role"`
+	To     intent.Key `json:"to"`
+	Amount uint64     `json:"amount,string"`
 }
 
 func (p *Report) prove(format string, args ...any) {
