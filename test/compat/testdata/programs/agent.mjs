@@ -1,8 +1,8 @@
 // A seller of one tool, and a host that starts the agent's wallet. Its argument is a job of programs_test.go.
 //
 // A run that crashes leaves two calls without their results: the host cancels one, and kills the wallet during the
-// other. It prints the ids of their payments. Any other run repeats both calls, follows the wallet to their
-// tickets, and prints each answer with its payment. The seller and the host stay on version 1 of the SDK.
+// other. It prints the ids of their payments. Any other run follows the wallet to the tickets of both
+// calls, and prints each answer with its payment. The seller and the host stay on version 1 of the SDK.
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
@@ -124,11 +124,16 @@ if (job.crash) {
   const { unclaimed } = (await host.callTool({ name: 'wallet_purchases', arguments: {} })).structuredContent;
   if (unclaimed.length !== 2) throw new Error(`got ${unclaimed.length} unclaimed calls, want 2`);
   const stopped = textOf(await call('unreceived'));
-  for (const { ticket } of unclaimed.filter(({ ticket }) => !stopped.includes(ticket))) await fetchResult(ticket);
+  const open = unclaimed.find(({ ticket }) => !stopped.includes(ticket)).ticket;
+  const fetched = await fetchResult(open);
 
-  for (const word of ['unreceived', 'open']) {
+  // Asking for a ticket claims its call, so an equal call would be a new purchase. The exception is a ticket that was
+  // imported without its arguments, which has a dot: only an equal call can continue that one.
+  const responses = { unreceived: stopped, open: open.includes('.') ? textOf(await call('open')) : fetched };
+
+  for (const [word, response] of Object.entries(responses)) {
     // The session has ended, so a call that waits for two seconds reports that its payment is undecided.
-    let text = textOf(await call(word));
+    let text = response;
     const result = await poll(`result for ${word}`, async () => {
       const [, ticket] = /wallet_result with the ticket "([^"]+)"/.exec(text) ?? [];
       if (ticket === undefined) return text;
