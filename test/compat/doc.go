@@ -17,7 +17,9 @@
 //
 // Frozen payments expire. So the clients first open their outboxes with the clock of the freezing, at a proxy that
 // answers as the node did then. Afterwards they repeat each reference with the true clock, and the node must settle it
-// once. `make upgrade` adds what cannot be frozen: it lets the last release of releases.txt store live payments, a
+// once. Budgets and subscriptions expire too, so their checks expect what is right on the day of the run.
+//
+// `make upgrade` adds what cannot be frozen: it lets the last release of releases.txt store live payments, a
 // pending one and an open window, which the checkout then continues.
 //
 // # At a release

@@ -57,6 +57,10 @@ type record struct {
 	Purchases []purchase `json:"purchases,omitempty"`
 	// Agent has the payments of an agent's two calls whose results its host has not received.
 	Agent []string `json:"agent,omitempty"`
+	// Budget is a partly spent standing session, as a node has listed it.
+	Budget json.RawMessage `json:"budget,omitempty"`
+	// Subscriptions has one subscription for each kind of outbox.
+	Subscriptions []subscription `json:"subscriptions,omitempty"`
 	// Unfinished is the reference that a failed command has made for itself.
 	Unfinished string `json:"unfinished,omitempty"`
 	// Webhook is how far the member that has moved had come with its calls.

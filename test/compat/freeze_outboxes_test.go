@@ -17,7 +17,9 @@ type outbox struct {
 	// Language is empty for the outbox of the commands.
 	Language string `json:"language,omitempty"`
 	// Store is a path within the fixture, or empty for PostgreSQL.
-	Store    string    `json:"store,omitempty"`
+	Store string `json:"store,omitempty"`
+	// IsKilled reports whether each process that wrote to the store was killed before it could close the store.
+	IsKilled bool      `json:"is_killed,omitempty"`
 	Payments []payment `json:"payments"`
 }
 
@@ -86,6 +88,7 @@ func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process, databa
 	list := []outbox{
 		{Name: "go", Language: goLanguage, Store: "outboxes/go"},
 		{Name: "js", Language: javaScript, Store: "outboxes/js"},
+		{Name: "js-killed", Language: javaScript, Store: "outboxes/js-killed", IsKilled: true},
 		{Name: "python", Language: python, Store: "outboxes/python.db"},
 		{Name: "command"},
 		{Name: "js-postgres", Language: javaScript},
@@ -123,10 +126,17 @@ func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process, databa
 func (f *fixture) storePayment(t *testing.T, release tree, o outbox, net *process, database string, p payment) string {
 	fr := f.front(t, net.api, map[outcome]mode{paid: forwarding, refused: forwarding, uncertain: losing}[p.Outcome])
 
-	_, err := f.pay(t, release, o, f.job(o, fr.url, database, p))
-	if (err == nil) != (p.Outcome == paid) {
-		t.Fatalf("%s: got the error %v, want a payment that is %s", o.Name, err, p.Outcome)
+	// A killed program always fails, so its output shows whether it has paid.
+	pay := func(node string) {
+		j := f.job(o, node, database, p)
+		j.Crash = o.IsKilled
+
+		if id, err := f.pay(t, release, o, j); (err == nil || o.IsKilled && id != "") != (p.Outcome == paid) {
+			t.Fatalf("%s: got the error %v, want a payment that is %s", o.Name, err, p.Outcome)
+		}
 	}
+
+	pay(fr.url)
 
 	for id, signed := range fr.submitted {
 		if signed.Amount != uint64(p.Amount)*unit {
@@ -136,15 +146,13 @@ func (f *fixture) storePayment(t *testing.T, release tree, o outbox, net *proces
 		if p.Outcome == paid {
 			net.await(t, "/api/intents/"+id, settled)
 
-			// The repeat lets the outbox keep the receipt.
-			_, err := f.pay(t, release, o, f.job(o, net.api, database, p))
-			must(t, err)
+			pay(net.api) // The repeat lets the outbox keep the receipt.
 		}
 
 		return id
 	}
 
-	t.Fatalf("%s: got no submission of %+v, want one: %v", o.Name, p, err)
+	t.Fatalf("%s: got no submission of %+v, want one", o.Name, p)
 
 	return ""
 }

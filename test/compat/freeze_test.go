@@ -56,7 +56,7 @@ func (f *fixture) store(t *testing.T, release tree, hasWindow bool) {
 	}
 
 	questions := slices.Concat(f.storePayments(t, release, net), f.storePayout(t, release),
-		f.storeRound(t, release, net), f.storeTrades(t, release))
+		f.storeRound(t, release, net), f.storeAmendment(t, release), f.storeTrades(t, release))
 	f.storeDeployment(t, release, net)
 
 	if hasWindow {
@@ -65,6 +65,8 @@ func (f *fixture) store(t *testing.T, release tree, hasWindow bool) {
 		f.storeAgent(t, release, net)
 	}
 
+	f.storeBudget(t, release, net)
+	f.storeSubscriptions(t, release, net, database)
 	f.storeOutboxes(t, release, net, database)
 	f.write(t, dumpName, run(t, f.dir, "pg_dump", "--no-owner", "--inserts", database)+"\n")
 
@@ -152,6 +154,23 @@ func (f *fixture) storeRound(t *testing.T, release tree, net *process) []string 
 	return append(questions, "clearing plan april.csv --round april --out april"+read)
 }
 
+// storeAmendment adds a mint, raises a limit and the fee, and pays in the new mint. That amends the homes of the nodes
+// and the network file, so founders.json keeps the file of the first day.
+func (f *fixture) storeAmendment(t *testing.T, release tree) []string {
+	f.write(t, "founders.json", string(f.read(t, "net/network.json")))
+	f.paradox(t, release, fmt.Sprint("testnet amend --home net --test-mint EURC --fee-bps 20 --max-items ",
+		f.network(t).Params.MaxItems+1))
+
+	payer := f.address(t, release, "net/you/wallet")
+	f.paradox(t, release, "testnet fund --home net "+payer)
+	f.paradox(t, release, "wallet deposit 9 EURC --yes"+wallet)
+	f.paradox(t, release, "wallet open "+f.address(t, release, "payee")+" EURC --yes"+wallet)
+
+	id := f.field(t, release, "intent pay 4 EURC shop --yes --wait settled"+wallet, "id")
+
+	return []string{"intent show " + id + wallet, "receipt verify " + id + wallet}
+}
+
 // storeTrades sells an item to a bidder and revokes a session. Each of the two leaves a cutoff in the nodes' homes.
 func (f *fixture) storeTrades(t *testing.T, release tree) []string {
 	const (
@@ -217,7 +236,7 @@ func (f *fixture) storeFiles(t *testing.T, release tree) {
 	f.Offline = f.ask(t, release,
 		"network show net/network.json", "keys show --home "+member, "keys show --home "+movedMember,
 		"contacts list"+wallet, "wallet address --key sealed.json"+passphrase,
-		"receipt verify receipt.json --network net/network.json",
+		"receipt verify receipt.json --network net/network.json", "receipt verify receipt.json --network founders.json",
 		"receipt verify batch.car --network net/network.json")
 
 	f.write(t, "stock.csv", "\ufeffname;count;price\r\nsword-;100;0,5\r\ncrown;1;250\r\nmedal-;300;\r\n")

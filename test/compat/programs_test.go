@@ -39,7 +39,8 @@ type job struct {
 
 	// Host is the header Host that an x402 seller sees.
 	Host string `json:"host"`
-	// Crash makes an x402 program end between the seller's answer and its arrival.
+	// Crash makes an x402 program end between the seller's answer and its arrival. JavaScript's program "outbox" is
+	// killed instead of closing its store.
 	Crash bool `json:"crash"`
 	// Metered makes an x402 seller charge half of its ceiling, under the scheme upto.
 	Metered bool `json:"metered"`
@@ -47,6 +48,8 @@ type job struct {
 	Database string `json:"database"`
 	// Wallet is the address for which an agent's key pays.
 	Wallet string `json:"wallet"`
+	// Secret is the secret of a merchant's subscriptions.
+	Secret string `json:"secret"`
 }
 
 // program returns the command that runs a program of testdata/programs against the client of a tree.

@@ -70,6 +70,8 @@ func (f *fixture) open(t *testing.T, current tree) {
 	f.openSales(t, current, net)
 	f.openPurchases(t, current, net, database)
 	f.openAgent(t, current, net)
+	f.openBudget(t, current, net)
+	f.openSubscriptions(t, current, net, database)
 	f.openOutboxes(t, current, net, database)
 	f.openUnfinished(t, current, net)
 

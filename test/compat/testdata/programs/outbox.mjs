@@ -11,6 +11,8 @@ if (job.clock) {
   Date.now = () => now() + shift;
 }
 
+if (job.crash) process.on('exit', () => process.kill(process.pid, 'SIGKILL'));
+
 async function openStore () {
   if (!job.store.startsWith('postgresql:')) return createFileStore(job.store);
 
