@@ -9,7 +9,7 @@ endpoints:
 
 services:
   node:
-    image: ghcr.io/phantom-paradox/paradox:0.12.0
+    image: ghcr.io/phantom-paradox/paradox:0.13.0
     command:
       - /paradox
     args:

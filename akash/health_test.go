@@ -100,7 +100,7 @@ func TestTheOldContainerDoesNotVouchForAnUpgrade(t *testing.T) {
 	w.reporting(1, 1, 5)
 	w.must()
 
-	next := strings.Replace(w.file(), "paradox:0.12.0", "paradox:0.12.1", 1)
+	next := strings.Replace(w.file(), "paradox:0.13.0", "paradox:0.13.1", 1)
 	w.server.On(http.MethodPatch, "/v1/deployments", func(http.ResponseWriter, *http.Request) bool {
 		w.reporting(1, 1, 4) // With this update it is generation 5 again: the provider has not acted yet.
 		return false
@@ -124,9 +124,9 @@ func TestAFixReachesANodeThatIsDown(t *testing.T) {
 	w := newWorld(t)
 	w.must()
 	w.server.Running(nil)
-	_, err := w.impatient(strings.Replace(w.file(), "paradox:0.12.0", "paradox:0.12.1", 1))
+	_, err := w.impatient(strings.Replace(w.file(), "paradox:0.13.0", "paradox:0.13.1", 1))
 	wantError(t, err, ErrNotReady)
-	if got := w.one().SDL; !strings.Contains(got, "paradox:0.12.1") || !strings.Contains(got, "198.51.100.7") {
+	if got := w.one().SDL; !strings.Contains(got, "paradox:0.13.1") || !strings.Contains(got, "198.51.100.7") {
 		t.Errorf("the provider has\n%s\nwant the new image, and the addresses as before", got)
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/registry/registrytest"
 )
 
-const shippedImage = "ghcr.io/phantom-paradox/paradox:0.12.0"
+const shippedImage = "ghcr.io/phantom-paradox/paradox:0.13.0"
 
 func (w *world) withImage(image string) string {
 	return strings.Replace(w.file(), shippedImage, image, 1)
@@ -51,7 +51,7 @@ func TestAnImageThatCannotBePulledIsNotSent(t *testing.T) {
 		t.Errorf("got %d updates, want only that of the first run", got)
 	}
 
-	good := r.Push("paradox:0.12.1", "arm64", "amd64")
+	good := r.Push("paradox:0.13.1", "arm64", "amd64")
 	if _, _, err := w.deployer(w.withImage(good)).Run(t.Context()); err != nil || !strings.Contains(w.one().SDL, good) {
 		t.Errorf("got %v and the file\n%s\nwant %s in it", err, w.one().SDL, good)
 	}
@@ -207,7 +207,7 @@ func TestAnUpdateToAProgramThatTheImageLacksIsNotSent(t *testing.T) {
 
 	own := deployer("/bin/paradox")
 	own.SkipImageCheck = true
-	upgrade := w.deployer(strings.Replace(own.SDL, "paradox:0.12.0", "paradox:0.12.1", 1))
+	upgrade := w.deployer(strings.Replace(own.SDL, "paradox:0.13.0", "paradox:0.13.1", 1))
 	for _, d := range []*Deployer{own, upgrade, deployer("/paradox")} {
 		if _, _, err := d.Run(t.Context()); err != nil {
 			t.Errorf("got %v for the file\n%s\nwant it sent", err, d.SDL)

@@ -86,7 +86,7 @@ func TestRefusals(t *testing.T) {
 		"unknown field":       {"count: 1", "count: 1\n      replicas: 2", "replicas"},
 		"version":             {`version: "2.0"`, `version: "3.0"`, "version"},
 		"two of one key":      {"count: 1", "count: 2", "one key"},
-		"an image that moves": {"paradox:0.12.0", "paradox:latest", "image"},
+		"an image that moves": {"paradox:0.13.0", "paradox:latest", "image"},
 		"a secret":            {"PARADOX_LOG_FORMAT=json", "PINATA_JWT=abc", "looks like a secret"},
 		"nothing persistent":  {"persistent: true", "persistent: false", "nothing persistent"},
 		"invented class":      {"class: beta3", "class: beta9", "class"},

@@ -26,7 +26,7 @@ func TestSecretsOutliveUpdates(t *testing.T) {
 	}
 
 	deploy(map[string]string{"PINATA_JWT": "one"}, "map[PINATA_JWT:one]")
-	file = strings.Replace(file, "paradox:0.12.0", "paradox:0.12.1", 1)
+	file = strings.Replace(file, "paradox:0.13.0", "paradox:0.13.1", 1)
 	deploy(nil, "map[PINATA_JWT:one]")
 
 	file = strings.Replace(file, "    env:\n", "    env:\n      - SENTRY_DSN="+SecretReference("SENTRY_DSN")+"\n", 1)

@@ -258,7 +258,7 @@ func TestAkashChecksTheImageBeforeItUpdates(t *testing.T) {
 	must(t, err)
 	upgrade := func(image string, more ...string) []string {
 		file := filepath.Join(s.home, "node.yaml")
-		changed := strings.Replace(string(text), "ghcr.io/phantom-paradox/paradox:0.12.0", image, 1)
+		changed := strings.Replace(string(text), "ghcr.io/phantom-paradox/paradox:0.13.0", image, 1)
 		must(t, os.WriteFile(file, []byte(changed), 0o600))
 
 		return append([]string{"akash", "deploy", file}, more...)

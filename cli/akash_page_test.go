@@ -81,7 +81,7 @@ func TestTheAkashPage(t *testing.T) {
 	said := api.said.String()
 	for _, want := range []string{
 		"Nothing is rented", "PARADOX_AKASH_API=http://" + addr, "echo " + practice.Key,
-		`runs ["/paradox" "run" "--await-keys"]`, "would start registry.example.com/you/paradox:0.12.1 anew",
+		`runs ["/paradox" "run" "--await-keys"]`, "would start registry.example.com/you/paradox:0.13.1 anew",
 	} {
 		if !strings.Contains(said, want) {
 			t.Errorf("the API for practice did not say %q:\n%s", want, said)

@@ -14,7 +14,7 @@ import (
 func TestAkashSDLIsTheFileThatShips(t *testing.T) {
 	s := newShell(t)
 	for file, flag := range map[string]string{"deploy.sdl.yaml": "--ip", "ops/deploy/no-ip.sdl.yaml": "--no-ip"} {
-		text := s.expect(0, "PARADOX_HOME", "akash", "sdl", flag, "--image", "ghcr.io/phantom-paradox/paradox:0.12.0")
+		text := s.expect(0, "PARADOX_HOME", "akash", "sdl", flag, "--image", "ghcr.io/phantom-paradox/paradox:0.13.0")
 		got, err := akash.Parse([]byte(text))
 		if err != nil {
 			t.Fatal(err)

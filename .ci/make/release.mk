@@ -2,7 +2,7 @@
 .PHONY: image push release packages publish-test cross wine qemu install-test freeze sdl akash-pod alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
-VERSION           ?= 0.12.0-dev
+VERSION           ?= 0.13.0-dev
 REVISION          := $(shell git rev-parse HEAD 2>/dev/null)
 SOURCE_DATE_EPOCH ?= $(or $(shell git log -1 --format=%ct 2>/dev/null),0)
 IMAGE_ARCH        ?= amd64 arm64

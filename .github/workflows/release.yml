@@ -1,4 +1,4 @@
-# A tag such as v0.12.0 publishes the image ghcr.io/phantom-paradox/paradox:0.12.0, a release with the archives,
+# A tag such as v0.13.0 publishes the image ghcr.io/phantom-paradox/paradox:0.13.0, a release with the archives,
 # and the clients on npm and PyPI. docs/publishing.md lists what must be set up first.
 name: release
 on:

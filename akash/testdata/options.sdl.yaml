@@ -4,7 +4,7 @@ endpoints:
   p2p: {kind: ip}
 services:
   node:
-    image: registry.example.com/you/paradox:0.12.0
+    image: registry.example.com/you/paradox:0.13.0
     credentials: {host: registry.example.com, username: you, password: an-example, email: you@example.com}
     args: [run, --init]
     expose:

@@ -5,6 +5,6 @@ package main
 import "github.com/phantom-paradox/paradox/cli"
 
 // version is set by a release with -ldflags '-X main.version=…', which can only set a variable.
-var version = "0.12.0-dev"
+var version = "0.13.0-dev"
 
 func main() { cli.Main(version) }

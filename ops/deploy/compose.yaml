@@ -1,5 +1,5 @@
 # Four nodes on one machine, of a network that is there already: observers, or members whose keys its founders know.
-#   docker load -i dist/paradox-0.12.0-dev-linux-amd64.image.tar      what `make image` left
+#   docker load -i dist/paradox-0.13.0-dev-linux-amd64.image.tar      what `make image` left
 #   PARADOX_NETWORK_FILE=$PWD/network.json docker compose -f ops/deploy/compose.yaml up -d
 #   docker compose -f ops/deploy/compose.yaml exec node1 /paradox status
 # http://127.0.0.1:3000 has Grafana with the dashboard of ../dashboard.json, http://127.0.0.1:9090 Prometheus with the rules of ../alerts.yml.
@@ -7,7 +7,7 @@
 name: paradox
 
 x-node: &node
-  image: ghcr.io/phantom-paradox/paradox:${PARADOX_VERSION:-0.12.0-dev}
+  image: ghcr.io/phantom-paradox/paradox:${PARADOX_VERSION:-0.13.0-dev}
   restart: unless-stopped
   stop_grace_period: 30s # a node that votes finishes what it has promised; it needs a second
   user: "65532:65532"

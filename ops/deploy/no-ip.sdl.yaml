@@ -6,7 +6,7 @@ version: "2.0"
 
 services:
   node:
-    image: ghcr.io/phantom-paradox/paradox:0.12.0
+    image: ghcr.io/phantom-paradox/paradox:0.13.0
     command:
       - /paradox
     args:

@@ -24,10 +24,10 @@ import (
 
 // The releases of the test, by the version that they report.
 const (
-	releaseOld   = "0.11.0-last"  // the last release
-	releaseNew   = "0.12.0-dev"   // this tree
-	releaseNext  = "0.13.0-next"  // this tree, speaking protocol versions 1 to 2
-	releaseLater = "0.14.0-later" // this tree, speaking version 2 only
+	releaseOld   = "0.12.0-last"  // the last release
+	releaseNew   = "0.13.0-dev"   // this tree
+	releaseNext  = "0.14.0-next"  // this tree, speaking protocol versions 1 to 2
+	releaseLater = "0.15.0-later" // this tree, speaking version 2 only
 )
 
 // releaseWait is how long a release may take to build with nothing cached, while the machine does other things.
