@@ -30,8 +30,8 @@ function* copiesOf (paid, count) {
 }
 
 function inFiles (name) {
-  const fill = (paid, count) => {
-    const database = new RecordDatabase(join(home, name));
+  const fill = async (paid, count) => {
+    const database = await RecordDatabase.open(join(home, name));
     database.adopt(copiesOf(paid, count), false); // One transaction takes far less time than a write for each.
     database.close();
   };

@@ -38,11 +38,12 @@ export function readLockScope(): string | undefined {
   }
 }
 
+const newServer = (): Server => createServer((socket) => socket.destroy()).unref();
+
 /** Binds the socket of a name. */
-function bind(name: string): Promise<Server | 'taken' | 'failed'> {
+function bind(name: string, server: Server = newServer()): Promise<Server | 'taken' | 'failed'> {
   const path = `\0paradox ${createHash('sha256').update(name).digest('hex')}`.padEnd(nameLength, '.');
   return new Promise<Server | 'taken' | 'failed'>((resolve) => {
-    const server = createServer((socket) => socket.destroy()).unref();
     server.on('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'EADDRINUSE' ? 'taken' : 'failed'));
     server.listen({ path, exclusive: true }, () => resolve(server)); // The workers of a cluster would share it otherwise.
   }).catch(() => 'failed');
@@ -66,6 +67,27 @@ class Sockets {
         this.freedAt = performance.now();
       }
     }
+  }
+
+  /** Runs a synchronous task under a lock. No other code runs meanwhile, so none can prolong the lock. */
+  async runBriefly<T>(name: string, task: () => T): Promise<T> {
+    if (this.limit === 0) {
+      return task();
+    }
+
+    for (let waited = 0; waited < maxWait; waited += firstPause) {
+      const server = newServer();
+      const bound = bind(name, server);
+      if (server.listening || (await bound) !== 'taken') { // Node.js binds at once, and reports a failure later.
+        try {
+          return task();
+        } finally {
+          server.close();
+        }
+      }
+      await systemClock.sleep(firstPause);
+    }
+    throw unavailableError(`another process has been using the store for more than ${maxWait / 1000} seconds`);
   }
 
   /** Waits for a lock, and returns nothing if none can be had. It tries once even if the signal is aborted. */
@@ -117,6 +139,10 @@ function socketsFor(name: string): Sockets {
   const kind = name.split(' ', 1)[0]!;
   return kinds.get(kind) ?? kinds.set(kind, new Sockets()).get(kind)!;
 }
+
+/** Runs a synchronous task under the lock that the guard of a directory has for a name. */
+export const runBriefly = <T>(directory: string, name: string, task: () => T): Promise<T> =>
+  socketsFor(name).runBriefly(`${directory}\0${name}`, task);
 
 /** Returns the guard of a directory, which must be given by its real path. `check` runs before each task. */
 export const guardOf = (directory: string, check: () => Promise<void>): Guard => ({

@@ -196,26 +196,12 @@ test('an import on a full disk deletes nothing, and two processes can repeat it 
   assert.deepEqual([outputs.map(({ stdout }) => stdout), filesIn(directory)], [['300\n', '300\n'], []]);
 });
 
-test('where another host may take over, the database has no write-ahead log', async (t) => {
-  const { directory } = await paidEarlier(t, 'rent');
-  const onNfs = `
-    import fs from 'node:fs';
-    fs.statfsSync = () => ({ type: 0x6969n });
-    (await import('node:module')).syncBuiltinESMExports();`;
-  await listElsewhere(directory);
-  assert.equal((await listElsewhere(directory, { prelude: onNfs })).stdout, '1\n');
-
-  const database = new DatabaseSync(join(directory, 'outbox.db'));
-  t.after(() => database.close());
-  assert.equal(database.prepare('PRAGMA journal_mode').get().journal_mode, 'delete');
-});
-
 test('a database of a later version is refused', async (t) => {
   const directory = newDirectory(t);
   const database = new DatabaseSync(join(directory, 'outbox.db'));
-  database.exec('PRAGMA user_version = 2');
+  database.exec('PRAGMA user_version = 3');
   database.close();
-  await assert.rejects(createFileStore(directory).get('rent'), /has version 2.*upgrade the client/);
+  await assert.rejects(createFileStore(directory).get('rent'), /has version 3.*upgrade the client/);
 });
 
 test('a record is gone in the turn of the event loop in which its deletion resolves', async (t) => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { fileURLToPath } from 'node:url';
 
 import { createFileStore } from '@phantom-paradox/client/node';
 
+import { newDirectory } from './directory.js';
 import { mint, signerOf } from './fake.js';
 import { world } from './ledger.js';
 
@@ -48,7 +49,7 @@ async function setup (t) {
     await once(child, 'message');
     return Object.assign(child, { order: async (order) => child.send(order) && (await once(child, 'message'))[0] });
   };
-  return { start, paid, trouble, client: device(createFileStore(directory)) };
+  return { directory, device, start, paid, trouble, client: device(createFileStore(directory)) };
 }
 
 for (const files of ['hard', 160]) {
@@ -62,6 +63,43 @@ for (const files of ['hard', 160]) {
     assert.equal(paid(alice), 150n);
   });
 }
+
+/** Lets a new process pay a reference and end by itself, which closes its database. */
+async function runJob (start, reference) {
+  const job = await start();
+  const ids = await job.order({ references: [reference] });
+  job.disconnect();
+  await once(job, 'exit');
+  return ids;
+}
+
+test('a job does not pay again what a server has paid after its own backup', onLinux, async (t) => {
+  const { start, paid } = await setup(t);
+  const server = await start();
+  await server.order({ references: ['first'] });
+  await server.order({ references: [], backup: newDirectory(t) });
+  await runJob(start, 'first');
+
+  const ids = await server.order({ references: ['second'] });
+  assert.deepEqual([await runJob(start, 'second'), paid(alice)], [ids, 10n]);
+});
+
+test('after its own backup and a SIGTERM, outbox.db alone has all that a server has paid', onLinux, async (t) => {
+  const { directory, device, start, paid } = await setup(t);
+  const server = await start();
+  await server.order({ references: ['first'] });
+  await server.order({ references: [], backup: newDirectory(t) });
+  await runJob(start, 'first');
+  const [id] = await server.order({ references: ['second'] });
+  server.kill('SIGTERM');
+  await once(server, 'exit');
+
+  const copy = newDirectory(t);
+  copyFileSync(join(directory, 'outbox.db'), join(copy, 'outbox.db'));
+  for (const place of [directory, copy]) {
+    assert.deepEqual([(await device(createFileStore(place)).pay(prize('second'))).id, paid(alice)], [id, 10n]);
+  }
+});
 
 test('a process that hangs delays only its own reference, and a kill frees that', onLinux, async (t) => {
   const { start, paid, client } = await setup(t);

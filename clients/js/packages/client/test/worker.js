@@ -1,4 +1,6 @@
 // A process of a server with a file store. Its parent gives it orders, and answers its requests to the node.
+import { cp } from 'node:fs/promises';
+
 import { createParadoxClient } from '@phantom-paradox/client';
 import { createFileStore } from '@phantom-paradox/client/node';
 
@@ -9,7 +11,8 @@ const client = createParadoxClient({ nodes: [node], network: file, store: create
 const alice = signerOf('alice');
 const hanging = { ...alice, sign: () => new Promise(() => process.send('hanging')) };
 
-process.on('message', async ({ references, hangs }) => {
+process.on('message', async ({ references, hangs, backup }) => {
+  if (backup) await cp(directory, backup, { recursive: true });
   const pay = (reference) => client.pay({ signer: hangs ? hanging : alice, to: signerOf('bob').address, mint: mint.mint, amount: 5n, reference, renew: 'unpaid' });
   process.send(await Promise.all(references.map((reference) => pay(reference).then(({ id }) => id, String))));
 });

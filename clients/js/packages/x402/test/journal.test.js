@@ -40,6 +40,12 @@ function setUp (t) {
   return { directory, reads, sign, pay: async (reference) => await sign(reference) && prove(reference), prove, open };
 }
 
+test('the journal has a write-ahead log, and flushes it fully also on macOS', async (t) => {
+  const database = await Database.open(join(setUp(t).directory, 'tickets.sqlite'));
+  const names = ['journal_mode', 'synchronous', 'fullfsync', 'secure_delete'];
+  assert.deepEqual(names.map((name) => database.get(`PRAGMA ${name}`)[name]), ['wal', 2, 1, 1]);
+});
+
 test('only a call that nobody waits for stops an equal one, and one copy at a time runs it', async (t) => {
   const { open } = setUp(t);
   const [first, second] = [await open(), await open()];

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 
-import { isBusy } from './database.js';
+import { isBusy } from '@phantom-paradox/client/internal';
 
 // A file that is younger may be that of a copy which is about to lock it. In milliseconds.
 const leastAge = 3_600_000;

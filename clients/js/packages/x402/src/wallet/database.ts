@@ -1,7 +1,5 @@
 // The SQLite database that all copies of a wallet share (docs/spec/agent-wallet.md). Every query has an index that leaves out finished calls.
-import { DatabaseSync } from 'node:sqlite';
-import type { SQLInputValue, StatementSync } from 'node:sqlite';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { SqliteConnection } from '@phantom-paradox/client/internal';
 
 const version = 1;
 
@@ -38,90 +36,38 @@ const schema = `
   PRAGMA user_version = ${version};
 `;
 
-// How long a statement waits for another copy's transaction, and the pause between tries to open, in milliseconds.
-const busyTimeout = 10_000;
-const openInterval = 50;
+/**
+ * A Database runs each statement synchronously, so the host's next message finds its effect. Unlike a file store, it
+ * can have a write-ahead log, because no other code runs in a wallet's process and could drop the log's lock.
+ */
+export class Database extends SqliteConnection {
+  static open(path: string): Promise<Database> {
+    return Database.connect(path, (database) => {
+      database.exec('PRAGMA journal_mode = WAL; PRAGMA secure_delete = ON');
 
-/** Reports whether another connection's lock has caused an error. The low byte of SQLite's code is SQLITE_BUSY then. */
-export const isBusy = (error: unknown): boolean => (Object(error).errcode & 0xff) === 5;
-
-/** A Database runs each statement synchronously, so the host's next message finds its effect. */
-export class Database {
-  private readonly statements = new Map<string, StatementSync>();
-
-  private constructor(private readonly sqlite: DatabaseSync) {}
-
-  static async open(path: string): Promise<Database> {
-    const sqlite = new DatabaseSync(path, { timeout: busyTimeout });
-
-    // SQLite does not wait if two copies give a new file its log at the same moment.
-    for (let waited = 0; ; waited += openInterval) {
-      try {
-        sqlite.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON');
-        break;
-      } catch (error) {
-        if (!isBusy(error) || waited >= busyTimeout) {
-          throw new Error(`opening ${path}: ${(error as Error).message}`, { cause: error });
+      database.transaction(() => {
+        const found = database.readVersion();
+        if (found === 0) {
+          database.exec(schema);
+        } else if (found !== version) {
+          throw new Error(`${path} has the format ${found}, which this wallet does not know; upgrade the wallet`);
         }
-      }
-      await sleep(openInterval);
-    }
-
-    const database = new Database(sqlite);
-    database.transaction(() => {
-      const found = database.get<{ user_version: number }>('PRAGMA user_version')!.user_version;
-      if (found === 0) {
-        sqlite.exec(schema);
-      } else if (found !== version) {
-        throw new Error(`${path} has the format ${found}, which this wallet does not know; upgrade the wallet`);
-      }
+      });
     });
-    return database;
-  }
-
-  get<Row>(sql: string, ...values: SQLInputValue[]): Row | undefined {
-    return this.prepare(sql).get(...values) as Row | undefined;
-  }
-
-  all<Row>(sql: string, ...values: SQLInputValue[]): Row[] {
-    return this.prepare(sql).all(...values) as Row[];
-  }
-
-  /** Runs a statement, and reports whether it has changed a row. */
-  run(sql: string, ...values: SQLInputValue[]): boolean {
-    return this.prepare(sql).run(...values).changes > 0;
-  }
-
-  /** Runs `work` while no other copy writes, and stores all of it or nothing. */
-  transaction<T>(work: () => T): T {
-    this.sqlite.exec('BEGIN IMMEDIATE');
-    try {
-      const result = work();
-      this.sqlite.exec('COMMIT');
-      return result;
-    } finally {
-      if (this.sqlite.isTransaction) {
-        this.sqlite.exec('ROLLBACK');
-      }
-    }
   }
 
   /** Runs `work` without waiting for the disk. A power failure can undo it, but a kill cannot. */
   unflushed(work: () => void): void {
-    this.sqlite.exec('PRAGMA synchronous = NORMAL');
+    this.exec('PRAGMA synchronous = NORMAL');
     try {
       work();
     } finally {
-      this.sqlite.exec('PRAGMA synchronous = FULL');
+      this.exec('PRAGMA synchronous = FULL');
     }
   }
 
   /** Empties the log, which still has the bytes of deleted rows. */
   emptyLog(): void {
-    this.sqlite.exec('PRAGMA wal_checkpoint(TRUNCATE)');
-  }
-
-  private prepare(sql: string): StatementSync {
-    return this.statements.get(sql) ?? this.statements.set(sql, this.sqlite.prepare(sql)).get(sql)!;
+    this.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   }
 }
