@@ -2,6 +2,7 @@
 
 import asyncio
 import multiprocessing
+import shutil
 import sqlite3
 import subprocess
 import sys
@@ -57,6 +58,15 @@ class Forks(unittest.TestCase):
         self.addCleanup(second.close)
         with first.refunding(), mock.patch("paradox.outbox._REFUND_WAIT", 0):
             self.assertRaisesRegex(sqlite3.OperationalError, "locked", self.enterContext, second.refunding())
+
+    def test_refunds_take_turns_after_a_backup_in_the_same_process(self):
+        first, backup = self.file(), self.enterContext(tempfile.TemporaryDirectory())
+        program = "import sys, paradox.outbox as o\no._REFUND_WAIT = 0\nwith o.Outbox(sys.argv[1]).refunding(): pass"
+        with first.refunding():
+            shutil.copytree(Path(first._path).parent, backup, dirs_exist_ok=True)
+            command = [sys.executable, "-c", program, first._path]
+            rival = subprocess.run(command, capture_output=True, text=True, cwd=Path(__file__).parents[1])
+        self.assertIn("is locked", rival.stderr)
 
     def test_a_worker_refunds_after_a_fork_during_a_refund(self):
         outbox = self.file()
