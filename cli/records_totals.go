@@ -119,14 +119,26 @@ func (h historyCmd) printTotals(
 	perMint := totalsLines(t.PerMint(), mints, book)
 	answer := map[string]any{"wallet": who, "by": h.Totals, "unsettled": t.HasUnsettled}
 
+	covered := datesOf(filter)
+	covered.addTo(answer)
+
 	if h.CSV != "" {
+		if a.json && h.CSV == "-" { // --json silences notes, and no JSON is printed that could have the range.
+			fmt.Fprintf(a.err, "Totals %s.\n", covered)
+		} else {
+			a.note("Totals %s.\n", covered)
+		}
+
 		return h.writeCSV(a, len(perKey), answer, func(w io.Writer) error { return writeTotals(w, h.Totals, perKey) })
 	}
 
 	answer["totals"] = perKey
 	answer["mints"] = perMint
 
-	return a.print(answer, func(w io.Writer) { totalsTable(w, who, h.Totals, slices.Concat(perKey, perMint)) })
+	return a.print(answer, func(w io.Writer) {
+		fmt.Fprintf(w, "Totals %s.\n\n", covered)
+		totalsTable(w, who, h.Totals, slices.Concat(perKey, perMint))
+	})
 }
 
 // writeTotals writes lines as CSV. by is the title of their keys.

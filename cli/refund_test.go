@@ -99,6 +99,7 @@ func (n *payingNetwork) testTotals(t *testing.T, buyer company, till sessionKey)
 	n.says(t, 0, []string{`"totals":[]`}, "history", "--totals=signer", "--since", day(2), "--json")
 	n.says(t, 0, []string{`"totals":[]`}, "history", "--totals=signer", "--until", day(-1), "--json")
 
+	n.testStatedRange(t)
 	n.says(t, 2, []string{"no --limit"}, history("signer", "--limit=5")...)
 	n.says(t, 2, []string{"selects none"}, history("signer", "--kind=deposit")...)
 	n.says(t, 2, []string{"leaves no time"}, "history", "--totals=signer", "--since=2026-12-01", "--until=2026-12-01")
@@ -111,4 +112,24 @@ func (n *payingNetwork) testTotals(t *testing.T, buyer company, till sessionKey)
 	}
 
 	n.says(t, 0, []string{"3 rows"}, history("signer", "--csv", file)...)
+}
+
+func (n *payingNetwork) testStatedRange(t *testing.T) {
+	const (
+		january = "from 2020-01-01 up to, but not including, 2020-01-31, in UTC"
+		totals  = "--totals=signer"
+	)
+
+	for _, form := range [][]string{
+		{totals}, {totals, "--json"}, {totals, "--csv=-"}, {totals, "--csv=-", "--json"},
+		{totals, "--csv", filepath.Join(n.dir, "january.csv")},
+		{totals, "--csv", filepath.Join(n.dir, "january-json.csv"), "--json"},
+		{}, {"--json"}, {"--csv=-"},
+	} {
+		n.says(t, 0, []string{january}, append([]string{"history", "--since=2020-01-01", "--until=2020-01-31"}, form...)...)
+	}
+
+	n.says(t, 0, []string{"Totals from the beginning up to now, in UTC.", "(all)"}, "history", totals)
+	n.says(t, 0, []string{`"since":null`, `"until":"2020-01-30T22:00:00Z"`, "including, 2020-01-30 22:00:00, in UTC"},
+		"history", totals, "--until=2020-01-31T00:00:00+02:00", "--json")
 }
