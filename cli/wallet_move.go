@@ -17,7 +17,7 @@ import (
 type walletMoveCmd struct {
 	To               string   `help:"The successor's network file, or an address that serves it; default: the one that the committee has announced." placeholder:"FILE-OR-URL"`
 	Hash             string   `setting:"-" help:"The successor's hash, from a trusted source." placeholder:"HASH"`
-	Session          []string `help:"A key or contact whose session continues; repeat for several." placeholder:"KEY"`
+	Session          []string `sep:"none" help:"A key or contact whose session continues; repeat for several." placeholder:"KEY"` //nolint:lll // A tag cannot be wrapped.
 	Node             string   `help:"A node of the network that you leave, which lists sessions; default: that of the home." placeholder:"URL"`
 	transactionFlags `embed:""`
 }
@@ -173,8 +173,13 @@ func (c walletMoveCmd) readSuccessor(ctx context.Context) (*network.File, error)
 
 // planSessions asks a node for the wallet's sessions. Only --session makes its answer necessary.
 func (c walletMoveCmd) planSessions(ctx context.Context, t *vaultClient, m *holder.Move) error {
+	texts, err := splitContacts(t.config.Home, c.Session)
+	if err != nil {
+		return err
+	}
+
 	var named []intent.Key
-	for _, text := range c.Session {
+	for _, text := range texts {
 		key, err := c.address(ctx, t.a, t.config, text)
 		if err != nil {
 			return fmt.Errorf("--session: %w", err)
