@@ -22,8 +22,8 @@ type budgetSetCmd struct {
 	Limit  string          `arg:"" help:"The limit of each period, fees included, in the mint's own unit."`
 	Mint   string          `arg:"" help:"The mint's symbol or key."`
 	Per    intent.Period   `enum:",minute,hour,day,week,month" default:"" help:"minute, hour, day, week or month; without it, the limit is a total." placeholder:"PERIOD"` //nolint:lll // A tag cannot be wrapped.
-	To     []string        `required:"" help:"Up to eight payees, as keys or contacts, or the word anyone." placeholder:"PAYEE"`                                           //nolint:lll // A tag cannot be wrapped.
-	Action []intent.Action `enum:"pay,buy,cancel" default:"pay" help:"Allow pay or, with --to anyone, buy; repeat for both." placeholder:"ACTION"`                         //nolint:lll // A tag cannot be wrapped.
+	To     []string        `required:"" sep:"none" help:"Up to eight payees, as keys or contacts, or the word anyone." placeholder:"PAYEE"`                                //nolint:lll // A tag cannot be wrapped.
+	Action []intent.Action `enum:"pay,buy,cancel" help:"Allow pay, the default, or with --to anyone buy; repeat for both." placeholder:"ACTION"`                           //nolint:lll // A tag cannot be wrapped.
 
 	signFlags `embed:""`
 }
@@ -33,12 +33,15 @@ func (budgetSetCmd) Help() string {
 payees. Periods count from the first approval, a month is a calendar month in UTC, and nothing carries over. So the key
 can spend two limits within seconds, at the end of one period and at the start of the next.
 
-The budget lasts for --life, and by default until the end of the last whole period within 366 days. paradox session list
-shows what is left, and paradox session revoke ends it.
+A new budget lasts for --life, and by default until the end of the last whole period within 366 days. paradox session
+list shows what is left, and paradox session revoke ends it.
 
-If the key has a budget in the mint, the command replaces all of its terms, and what the key has spent in this period
-still counts. The terms hold once the intent has settled. Another period, or a key with an ordinary session, needs a
-revoke first. So does a change with --offline, which signs only a key's first budget.`
+If the key has a budget in the mint, the command replaces its limit, payees and actions, and keeps its end unless you
+specify --life. Setting the same terms again extends the budget, except within an hour of a change, when it counts as a
+retry. What the key has spent in this period still counts.
+
+The terms hold once the intent has settled. Another period, or a key with an ordinary session, needs a revoke first. So
+does a change with --offline, which signs only a key's first budget.`
 }
 
 func (c budgetSetCmd) Run(ctx context.Context, a *app) error {
@@ -87,16 +90,21 @@ func (c *budgetSetCmd) terms(k *intentSubmitter, m intent.Mint) (*client.Budget,
 		return nil, fmt.Errorf("the session key: %w", err)
 	}
 
-	b.AnyPayee = slices.Equal(c.To, []string{budgets.Anyone})
+	to, err := splitContacts(k.config.Home, c.To)
+	if err != nil {
+		return nil, err
+	}
+
+	b.AnyPayee = slices.Equal(to, []string{budgets.Anyone})
 	if b.AnyPayee {
 		return b, nil
 	}
 
-	if len(c.To) == 0 || slices.Contains(c.To, budgets.Anyone) {
+	if len(to) == 0 || slices.Contains(to, budgets.Anyone) {
 		return nil, badInput("--to needs either payees or the word %s", budgets.Anyone)
 	}
 
-	for _, text := range c.To {
+	for _, text := range to {
 		payee, err := k.payeeKey(text)
 		if err != nil {
 			return nil, fmt.Errorf("--to: %w", err)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -25,6 +26,7 @@ func TestBudgets(t *testing.T) {
 	}
 
 	run("a budget is set, spent, raised and lowered", n.testBudget)
+	run("a change keeps the end", n.testKeptEnd)
 	run("terms that cannot hold are not signed", n.testBadBudgets)
 	run("a change waits for the one before", n.testQuickChanges)
 	run("a budget keeps its nonce at a lying node", n.testKeptBudget)
@@ -91,6 +93,28 @@ func (n *payingNetwork) testBudget(t *testing.T) {
 	n.must("session", "revoke", agent.address, "--wait=settled", "-y")
 	n.says(t, 0, []string{"actions: cancel"}, agent.opens("5", "--wait=settled")...)
 	n.says(t, 1, []string{"has an ordinary session", "paradox session revoke"}, agent.sets("1")...)
+}
+
+func (n *payingNetwork) testKeptEnd(t *testing.T) {
+	key, owner := n.payer("brief")
+	n.must("contacts", "add", "Acme, Inc.", n.treasury.String())
+
+	n.must(key.sets("5", owner, "--life=48h", "--wait=settled")...)
+	first := key.budget()
+
+	for _, step := range []string{"a lower limit", "the same command again"} {
+		n.says(t, 0, []string{"as before"}, key.sets("2", owner, "--to=Acme, Inc.", "--wait=settled")...)
+
+		if got := key.budget(); got.Expires != first.Expires || !slices.Contains(got.Payees, n.treasury) {
+			t.Errorf("%s: got %+v, want the contact as a payee and the end %d", step, got, first.Expires)
+		}
+	}
+
+	buyer, owner := n.payer("buyer")
+	buys := []string{"budget", "set", buyer.address, "5", "TUSD", "--to=anyone", owner, "--wait=settled", "-y"}
+	n.says(t, 0, []string{"can only buy"}, append(buys, "--action=buy", "--life=48h")...)
+	n.says(t, 2, []string{"must specify its actions"}, buys...)
+	n.says(t, 0, []string{"extends the budget"}, append(buys, "--action=buy")...)
 }
 
 func (n *payingNetwork) testBadBudgets(t *testing.T) {

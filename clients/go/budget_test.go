@@ -77,6 +77,59 @@ func TestABudgetEndsWithAWholePeriod(t *testing.T) {
 	}
 }
 
+func TestAChangeOfABudgetKeepsItsEnd(t *testing.T) {
+	p := newPayer(t)
+	now := p.now.Unix()
+	soon, longest := now+9000, intent.Month.Begin(now-9000, now+intent.MaxStandingLife)
+
+	for name, c := range map[string]struct {
+		change func(*Budget, *StandingSession)
+		want   int64
+	}{
+		"the same terms":      {func(*Budget, *StandingSession) {}, longest},
+		"another limit":       {func(b *Budget, _ *StandingSession) { b.Limit-- }, soon},
+		"other payees":        {func(b *Budget, _ *StandingSession) { b.Payees = b.Payees[:1] }, soon},
+		"other actions":       {func(_ *Budget, s *StandingSession) { s.Actions = []intent.Action{"buy", "pay"} }, soon},
+		"a given life":        {func(b *Budget, _ *StandingSession) { b.Limit, b.Life = 1, 24*time.Hour }, now + 86_400},
+		"an end that is lied": {func(b *Budget, s *StandingSession) { b.Limit, s.Expires = 1, 1<<60 }, longest},
+	} {
+		b := p.budget()
+		old := p.spentBudget(b.Key, b.Mint)
+		old.MaxVolume, old.Payees, old.Actions = b.Limit, intent.SortPayees(b.Payees), []intent.Action{"cancel", "pay"}
+		c.change(&b, &old)
+
+		if got, err := b.Draft(p.file, p.now, &old); err != nil || got.Ends != c.want {
+			t.Errorf("%s: got %+v, %v, want the end %d", name, got, err, c.want)
+		}
+	}
+}
+
+func TestTheSameTermsAreARetryForAnHourAfterAChange(t *testing.T) {
+	for age, isKept := range map[time.Duration]bool{time.Minute: true, 61 * time.Minute: false} {
+		p := newPayer(t)
+		b := p.budget()
+		listed := p.spentBudget(b.Key, b.Mint)
+
+		change, err := b.Draft(p.file, p.now.Add(-age), &listed)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		signed, err := intent.Sign(p.key, p.net, *change)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		p.set(signed, Pending) // The history lists it, and its status needs no receipt.
+		listed.Nonce, listed.MaxVolume, listed.Payees, listed.Actions = change.Nonce, b.Limit, b.Payees, change.Actions
+
+		plan, err := p.list(&Wallet{StandingSessions: []StandingSession{listed}}).Node.PlanBudget(t.Context(), p.file, b)
+		if err != nil || (plan.Draft.Ends == listed.Expires) != isKept {
+			t.Errorf("after %s: got %+v, %v, want the end kept: %t", age, plan, err, isKept)
+		}
+	}
+}
+
 func TestABudgetNamesItsPayeesOrAnyone(t *testing.T) {
 	p := newPayer(t)
 
@@ -93,7 +146,7 @@ func TestABudgetNamesItsPayeesOrAnyone(t *testing.T) {
 	}
 }
 
-func TestAReplacementTakesOnlyTheNonceFromTheNode(t *testing.T) {
+func TestAReplacementTakesNoPayeesOrActionsFromTheNode(t *testing.T) {
 	p := newPayer(t)
 	b := p.budget()
 	old := p.spentBudget(b.Key, b.Mint)

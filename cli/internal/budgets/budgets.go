@@ -42,22 +42,41 @@ func Payees(keys []intent.Key, separator string) string {
 
 // ShowPlan prints the old and the new terms of a budget, and the most that its key can spend from now on.
 func ShowPlan(w io.Writer, m intent.Mint, plan *client.BudgetPlan) {
-	const terms = "%-9s%s, to %s, until %s\n"
+	const terms = "%-9s%s, to %s, until %s%s\n"
 
 	if old := plan.Replaced; old != nil {
 		fmt.Fprintf(w, terms, "old", Limit(old.MaxVolume, m, old.Period), Payees(old.Payees, ", "),
-			timetext.Moment(old.Expires))
+			timetext.Moment(old.Expires), buying(old.Actions))
 		fmt.Fprintf(w, "spent    %s, which still counts\n", intent.FormatUnits(spent(old), m))
 	}
 
 	i := plan.Draft
-	fmt.Fprintf(w, terms, "new", Limit(i.MaxVolume, m, i.Period), Payees(i.Payees, ", "), timetext.Moment(i.Ends))
+	fmt.Fprintf(w, terms, "new", Limit(i.MaxVolume, m, i.Period), Payees(i.Payees, ", "), timetext.Moment(i.Ends),
+		buying(i.Actions))
+
+	if old := plan.Replaced; old != nil && i.Ends > old.Expires {
+		fmt.Fprintln(w, "end      later than before, so this extends the budget")
+	} else if old != nil && i.Ends == old.Expires {
+		fmt.Fprintln(w, "end      as before (--life sets another)")
+	}
 
 	if most, isBounded := mostOf(plan); isBounded {
 		fmt.Fprintf(w, "at most  %s until then, fees included\n", intent.FormatUnits(most, m))
 	} else {
 		fmt.Fprintln(w, "at most  all that the wallet has until then")
 	}
+}
+
+// buying returns the clause for actions that go beyond the default.
+func buying(actions []intent.Action) string {
+	switch {
+	case !slices.Contains(actions, "buy"):
+		return ""
+	case slices.Contains(actions, "pay"):
+		return ", and can also buy"
+	}
+
+	return ", and can only buy"
 }
 
 // spent returns what a session has spent in its current period.

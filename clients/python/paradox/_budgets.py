@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Iterable
+from dataclasses import dataclass
 from typing import Literal
 
 from . import encoding as enc
@@ -18,6 +19,8 @@ from .sessions import Session, window_of
 type Payees = Iterable[str] | Literal["anyone"]
 
 _SIGNATURE_LIFE = 600  # seconds; a node can keep a refused signature for so long
+_REPEAT_WINDOW = 3600  # seconds after a change in which the same terms count as its retry, and do not extend a budget
+_MAX_RECENT_OPENINGS = 16  # bounds the search for that change; only openings in other mints can be newer
 
 
 def budget_terms(payees: Payees, period: Period | None, actions: Iterable[str]) -> Intent:
@@ -33,42 +36,92 @@ def budget_terms(payees: Payees, period: Period | None, actions: Iterable[str]) 
     return terms | {"payees": [enc.base58(key) for key in sorted(payee_bytes(listed))]}
 
 
-def draft_budget(owner: Owner, wish: Intent, terms: Intent, lifetime: int | None) -> Intent:
+@dataclass(frozen=True)
+class Change:
+    """One call of `set_budget`. `terms` are those of `budget_terms`."""
+
+    wish: Intent
+    terms: Intent
+    lifetime: int | None
+    ends: int | None
+    has_actions: bool  # whether the caller has specified them
+
+
+def draft_budget(owner: Owner, change: Change) -> Intent:
     """Returns the draft that opens a standing session, or replaces the one that the node lists.
 
-    A node's word decides only which session that is, and on which boundary its default end falls."""
-    if lifetime is not None:
-        check_number("lifetime", lifetime)
+    A node's word decides only which session that is, and an end that is at most the default one."""
+    for name, number in ("lifetime", change.lifetime), ("ends", change.ends):
+        if number is not None:
+            check_number(name, number)
+    if change.lifetime is not None and change.ends is not None:
+        raise IntentError("bad_encoding", "ends", "cannot be combined with lifetime")
 
-    first = _draft(owner, wish, terms, lifetime, None)
+    first = _draft(owner, change, None)
     with reading_answer():
         listed = _settled_session(owner, first)
     if listed is None:
         owner.await_order()  # The key may have just been revoked.
-        return _draft(owner, wish, terms, lifetime, None)
+        return _draft(owner, change, None)
 
     if not listed.is_standing:
         raise IntentError("session_exists", "to", f"key {listed.key} has an ordinary session; revoke it first")
-    if listed.period != terms.get("period"):
+    if listed.period != change.terms.get("period"):
         detail = f"of the key's budget is {listed.period or 'none'}, and cannot change; revoke the key first"
         raise IntentError("session_exists", "period", detail)
-    return _draft(owner, wish, terms, lifetime, listed)
+    if not change.has_actions and {*listed.actions} - {"cancel"} == {"buy"}:
+        raise IntentError("bad_encoding", "actions", "must be specified, because the key's budget can only buy")
+
+    draft = _draft(owner, change, listed)
+    with reading_answer():
+        if change.lifetime is None and change.ends is None and _keeps_end(owner, draft, listed):
+            draft["ends"] = min(draft["ends"], listed.expires)
+            draft["expires"] = min(draft["expires"], draft["ends"])
+    return draft
 
 
-def _draft(owner: Owner, wish: Intent, terms: Intent, lifetime: int | None, replaced: Session | None) -> Intent:
+def _draft(owner: Owner, change: Change, replaced: Session | None) -> Intent:
     client = owner.client
     life = min(max(_SIGNATURE_LIFE, 2 * window_of(client.file) + 60), client.network.max_age["default"])
-    draft = client._draft(owner.key, wish, life) | terms
+    draft = client._draft(owner.key, change.wish, life) | change.terms
     now = draft["created"]
+
+    lifetime = change.lifetime if change.ends is None else change.ends - now
+    if change.ends is not None and change.ends <= now:
+        raise IntentError("bad_encoding", "ends", "must be a time in the future, in unix seconds")
 
     draft["ends"] = now + (MAX_LIFE if lifetime is None else lifetime)
     draft["expires"] = min(draft["expires"], draft["ends"])
     intent.check(client.network, draft | {"nonce": 1})
 
-    if lifetime is None and "period" in terms:  # A remainder after the last boundary would have a whole limit.
-        start = min(replaced.start or now, now) if replaced else now
-        draft["ends"] = bounds(terms["period"], start, now + MAX_LIFE)[0]
+    if lifetime is None:
+        draft["ends"] = _default_end(draft.get("period"), replaced, now)
     return draft | {"replaces": replaced.nonce} if replaced else draft
+
+
+def _default_end(period: Period | None, replaced: Session | None, now: int) -> int:
+    """Returns the end of the last whole period within 366 days. A remainder after it would have a whole limit."""
+    start = min(replaced.start or now, now) if replaced else now
+    return bounds(period, start, now + MAX_LIFE)[0] if period else now + MAX_LIFE
+
+
+def _keeps_end(owner: Owner, draft: Intent, listed: Session) -> bool:
+    """Reports whether a draft changes a session's terms, or retries a recent change that has not extended it.
+
+    The outbox cannot tell a retry, because a caller also retries after a failed wait, or from another machine."""
+    old = listed.max_volume, {*listed.payees}, {*listed.actions} - {"cancel"}
+    if old != (draft["max_volume"], {*draft.get("payees", ())}, {*draft["actions"]}):
+        return True
+
+    since = draft["created"] - _REPEAT_WINDOW
+    query = f"kind=session&with={draft['from']}&since={since}&limit={_MAX_RECENT_OPENINGS}"
+    rows = owner.client._ask(f"/api/wallets/{listed.key}/history?{query}")["history"]
+    for row in rows[:_MAX_RECENT_OPENINGS]:
+        _, last = owner.client._proven(row["id"])
+        if (last["from"], last["nonce"]) == (draft["from"], listed.nonce):
+            is_recent_change = "replaces" in last and last["created"] > since
+            return bool(is_recent_change and last["ends"] < _default_end(listed.period, listed, last["created"]))
+    return False
 
 
 def _settled_session(owner: Owner, draft: Intent) -> Session | None:

@@ -51,6 +51,35 @@ class Budgets(WithBudgets):
         (session,) = self.start().sessions(WALLET.address)
         self.assertEqual((session.used, session.left), (5_005_000, 0))
 
+    def test_a_change_and_its_retry_keep_the_end_and_the_same_terms_extend_it_later(self) -> None:
+        first = self.set(lifetime=2 * DAY)
+        self.assertEqual(self.sign("2")["ends"], first["ends"], "a lower limit")
+        self.assertEqual(self.set("2")["ends"], first["ends"], "its retry while it is pending")
+        self.assertEqual(self.set("2")["ends"], first["ends"], "its retry after it has settled")
+        self.assertEqual(self.set("2", payees="anyone")["ends"], first["ends"], "other payees")
+        wide = {"payees": "anyone", "actions": ["pay", "buy"]}
+        self.assertEqual(self.set("2", **wide)["ends"], first["ends"], "other actions")
+
+        self.world.sleep(HOUR + 1)
+        self.assertEqual(self.set("2", **wide)["ends"], first["created"] + 366 * DAY, "the same terms later")
+
+    def test_the_same_terms_extend_a_new_budget_and_ends_sets_the_end(self) -> None:
+        first = self.set(lifetime=2 * DAY)
+        self.assertEqual(self.set()["ends"], first["created"] + 366 * DAY)
+        self.assertEqual(self.set("1", ends=first["ends"])["ends"], first["ends"])
+        for terms in {"ends": 5}, {"ends": "soon"}, {"ends": first["ends"], "lifetime": DAY}:
+            self.assertRaisesRegex(IntentError, ": ends ", self.sign, **terms)
+
+    def test_a_node_cannot_make_a_change_last_longer_than_the_default(self) -> None:
+        first = self.set(period="week")
+        lie = self.book.budgets[WALLET.address, AGENT.address].listed(self.world.now) | {"expires": 2**35}
+        with self.listing(standing_sessions=[lie]):
+            self.assertEqual(self.sign("1", period="week")["ends"], first["ends"])
+
+    def test_a_change_does_not_let_a_buyer_pay_by_default(self) -> None:
+        self.set(payees="anyone", actions=["buy"])
+        self.assertRaisesRegex(IntentError, ": actions ", self.sign, "1", payees="anyone")
+
     def test_a_change_waits_for_the_one_before_it(self) -> None:
         self.sign("100")
         self.assertEqual(self.set("1")["replaces"], 1)

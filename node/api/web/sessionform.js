@@ -57,7 +57,11 @@ function readEnd() {
   if (choice !== longest) return { wish: { lifetime: Number(choice) }, expires: now() + Number(choice) };
 
   const last = now() + maxStandingLife;
-  return { wish: {}, expires: period ? periodAt(period, changing?.standing?.start ?? now(), last).start : last };
+  const expires = period ? periodAt(period, changing?.standing?.start ?? now(), last).start : last;
+  if (changing === undefined) return { wish: {}, expires };
+
+  // A change that specifies no end would keep the old one.
+  return { wish: period ? { ends: expires } : { lifetime: maxStandingLife }, expires };
 }
 
 function readTerms() {

@@ -35,6 +35,45 @@ test('a budget opens, and new terms replace it with what it has spent', async ()
   assert.deepEqual(listed, [{ maxVolume: 500n, used: 600n, standing: { nonce: second.nonce, payees: [], period: 'day', start, renews: start + day } }]);
 });
 
+test('a change and its retries keep the end, and the same terms extend it later', async () => {
+  const { client, ledger, clock, device } = standingWorld();
+  const endOf = async (terms, by = client) => (await by.setBudget({ ...budget, ...terms })).signed.ends;
+  const { signed: { ends, created } } = await client.setBudget({ ...budget, lifetime: 2 * day });
+
+  ledger.outage = 'after';
+  await assert.rejects(endOf({ maxVolume: 2n }), { code: core.PARADOX_ERROR__CLIENT__UNCERTAIN });
+  ledger.outage = undefined;
+  clock.time += 3000;
+  assert.equal(await endOf({ maxVolume: 2n }), ends, 'a lower limit whose answer was lost');
+  assert.equal(await endOf({ maxVolume: 2n }, device()), ends, 'the same from another machine');
+  assert.equal(await endOf({ maxVolume: 2n, payees: 'anyone' }), ends, 'other payees');
+  const wide = { maxVolume: 2n, payees: 'anyone', actions: ['pay', 'buy'] };
+  assert.equal(await endOf(wide), ends, 'other actions');
+
+  clock.time += 3_601_000;
+  assert.equal(await endOf(wide), created + BigInt(366 * day), 'the same terms later');
+});
+
+test('the same terms extend a new budget, a subscription extends any, and a node cannot exceed that', async () => {
+  const { client, ledger } = standingWorld();
+  const endOf = async (terms) => (await client.setBudget({ ...budget, period: 'week', ...terms })).signed.ends;
+  const longest = (await endOf({ lifetime: 2 * day })) + BigInt(362 * day);
+  assert.equal(await endOf({}), longest, 'the same terms');
+
+  await endOf({ lifetime: day });
+  assert.equal(await endOf({ maxVolume: 3n, subscription: true }), longest - 1n, 'an approval');
+
+  ledger.sessions[0].expires = 2 ** 35;
+  assert.equal(await endOf({ maxVolume: 2n }), longest, 'an end that is lied');
+});
+
+test('a change does not let a buyer pay by default', async () => {
+  const { client } = standingWorld();
+  await client.setBudget({ ...budget, payees: 'anyone', actions: ['buy'] });
+  const lower = client.setBudget({ ...budget, payees: 'anyone', maxVolume: 1n });
+  await assert.rejects(lower, refusedAs('bad_encoding', 'actions'));
+});
+
 test('setBudget signs nothing beside a session that it cannot replace, or that its caller has not seen', async () => {
   const { client, ledger } = standingWorld();
   await client.openSession({ ...opening, key: spare });
