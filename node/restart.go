@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,8 @@ import (
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/history/retention"
+	"github.com/phantom-paradox/paradox/node/webhook"
+	"github.com/phantom-paradox/paradox/p2p"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
@@ -174,7 +177,7 @@ func (g resources) checkRules(rules *network.File) error {
 		return risk
 	}
 
-	if err := errors.Join(settings.CheckNetwork(rules), g.store.CheckRoom()); err != nil {
+	if err := errors.Join(settings.CheckNetwork(rules), checkFiles(settings), g.store.CheckRoom()); err != nil {
 		return err
 	}
 
@@ -184,4 +187,21 @@ func (g resources) checkRules(rules *network.File) error {
 	}
 
 	return nil
+}
+
+// checkFiles reads the files that the settings name, as a restart does. They may have gone since the node's start.
+func checkFiles(settings *config.Config) error {
+	_, pinning := settings.IPFS.PinningServices()
+
+	var certificate, secret error
+	if s := settings.P2P; s.TLSCert != "" && s.TLSKey != "" {
+		_, certificate = p2p.LoadTLSConfig(s.TLSCert, s.TLSKey)
+	}
+
+	if settings.Webhook.URL != "" {
+		text, err := settings.Webhook.SigningSecret()
+		secret = cmp.Or(err, webhook.CheckSecret(text))
+	}
+
+	return errors.Join(pinning, certificate, secret)
 }

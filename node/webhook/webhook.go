@@ -88,6 +88,18 @@ type Message struct {
 	Data      wire.WalletEvent `json:"data"`
 }
 
+// errBadSecret replaces the library's error, which has the secret in it.
+var errBadSecret = errors.New("webhook.secret is not whsec_ and base64")
+
+// CheckSecret returns an error if [New] would refuse a secret.
+func CheckSecret(secret string) error {
+	if _, err := standardwebhooks.NewWebhook(secret); err != nil {
+		return errBadSecret
+	}
+
+	return nil
+}
+
 // New checks the secret and makes a caller.
 func New(cfg Config) (*Caller, error) {
 	if cfg.Poll == 0 {
@@ -105,7 +117,7 @@ func New(cfg Config) (*Caller, error) {
 
 	signer, err := standardwebhooks.NewWebhook(cfg.Secret)
 	if err != nil {
-		return nil, errors.New("webhook.secret is not whsec_ and base64") // the library's error has the secret in it
+		return nil, errBadSecret
 	}
 
 	if cfg.Progress == nil {
