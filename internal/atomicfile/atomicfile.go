@@ -9,11 +9,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/filelock"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/symlink"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // maxUpdate bounds a file that Update reads.
@@ -53,7 +55,7 @@ func Clear(path string) error {
 func write(path, beside string, data []byte, mode fs.FileMode, like fs.FileInfo) error {
 	err := writeSynced(beside, data, mode, like)
 	if err == nil {
-		err = platform.Rename(beside, path)
+		err = explainMount(path, platform.Rename(beside, path))
 	}
 	if err != nil {
 		if rest := os.Remove(beside); !errors.Is(rest, fs.ErrNotExist) {
@@ -62,6 +64,16 @@ func write(path, beside string, data []byte, mode fs.FileMode, like fs.FileInfo)
 		return err
 	}
 	return SyncDir(filepath.Dir(path))
+}
+
+// explainMount explains the error of a rename onto a mount point, such as a single file that a container was given.
+func explainMount(path string, err error) error {
+	if !errors.Is(err, syscall.EBUSY) {
+		return err
+	}
+
+	return usererr.Remedy(fmt.Errorf("%s is a mount, so it cannot be replaced: %w", path, syscall.EBUSY),
+		"mount its directory instead, or change the original file outside the container and restart the container")
 }
 
 // Update replaces a file's content by what change makes of it, and nothing if change fails. change

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/internal/filelock"
@@ -61,5 +62,12 @@ func TestUpdate(t *testing.T) {
 	}
 	if got, err := os.ReadFile(path); err != nil || string(got) != strings.Repeat("x", 20) {
 		t.Errorf("after 20 updates: got %q, %v; want 20 times x", got, err)
+	}
+}
+
+func TestAMountIsNamedAsTheCause(t *testing.T) {
+	got := explainMount("network.json", &os.LinkError{Op: "rename", Err: syscall.EBUSY})
+	if want := "network.json is a mount"; !errors.Is(got, syscall.EBUSY) || !strings.Contains(got.Error(), want) {
+		t.Errorf("got %v, want %q", got, want)
 	}
 }
