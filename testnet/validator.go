@@ -20,6 +20,7 @@ import (
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/program"
 	"github.com/phantom-paradox/paradox/testnet/supervise"
 )
@@ -42,8 +43,8 @@ const (
 	codeNoMethod = -32601
 )
 
-// errServesNoReads means that the validator lacks the RPC methods that read the chain, which Agave 5.0 removes.
-var errServesNoReads = errors.New("it does not serve getSlot, as Agave 5.0 and later serve no reads; " +
+// errServesNoReads means that the validator lacks the RPC methods that read the chain.
+var errServesNoReads = usererr.Remedy(errors.New("it does not serve getSlot, so it serves no reads"),
 	"name one of Agave 4 with --validator, or run `make validator`, which builds it")
 
 // A validator is a Solana validator in a process that is started again when it dies. Its ledger brings its chain back.
