@@ -162,6 +162,21 @@ func TestNoCharacterOfALotOrABidCanChange(t *testing.T) {
 	}
 }
 
+func TestALotThatIsCutShortSaysSo(t *testing.T) {
+	n := vectorNetwork(t).Intents()
+
+	var v bidVectors
+
+	readVectors(t, "bids.json", &v)
+
+	link := v.Valid[0].Lot
+	for end := strings.Index(link, "network="); end < len(link)-2; end++ {
+		if _, err := ParseLot(n, link[:end]); err == nil || !strings.Contains(err.Error(), damagedLink) {
+			t.Errorf("%s: got %v, want %q", link[:end], err, damagedLink)
+		}
+	}
+}
+
 func FuzzBidLinks(f *testing.F) {
 	n := vectorNetwork(f).Intents()
 

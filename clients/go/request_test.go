@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -95,4 +96,17 @@ func FuzzParseRequest(f *testing.F) {
 			t.Errorf("written and read again: got %+v, %v, want %+v", got, err, want)
 		}
 	})
+}
+
+func TestADamagedRequestSaysSo(t *testing.T) {
+	var v struct{ Damaged []struct{ Why, Link string } }
+
+	readVectors(t, "request.json", &v)
+
+	for _, c := range v.Damaged {
+		got, err := ParseCheckout(vectorNetwork(t).Intents(), c.Link)
+		if !errors.Is(err, ErrRequest) || !strings.Contains(err.Error(), damagedLink) {
+			t.Errorf("%s: got %+v, %v, want %q", c.Why, got, err, damagedLink)
+		}
+	}
 }

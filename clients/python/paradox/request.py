@@ -102,6 +102,8 @@ def parse_request(network: Network, link: str) -> Request:
         value, *more = query.get(name, [""])
         return value if value and not more and form.fullmatch(value) else None
 
+    if _is_damaged(network, f"?{text}", get("spl-token") or ""):
+        raise _invalid("the link was cut short or changed on its way")
     if get("network") not in (None, network.hash):
         raise _invalid(f"the link is for another network than {network.name}")
     mint = get("spl-token")
@@ -111,6 +113,16 @@ def parse_request(network: Network, link: str) -> Request:
         network, page, to, mint, get("amount"), get("memo"), time("since"), expires=time("expires"),
         label=shown("label", _LABEL), message=shown("message", _MESSAGE), return_url=shown("return", _RETURN),
     )
+
+
+# An ampersand that was escaped for HTML, or the punctuation of a sentence after one of the terms.
+_DAMAGE = re.compile(r"""&(amp(;|%3[Bb])|#38;)|[?&](amount|expires|memo|network|since)=[^&]*[.,;:!?)\]}>'"]\Z""")
+
+
+def _is_damaged(network: Network, query: str, mint: str) -> bool:
+    """Reports whether a link was damaged on its way. Clients write the mint last, so most damage shows there."""
+    alike = [m.mint for m in network.mints if m.mint.startswith(mint) or mint.startswith(m.mint)]
+    return bool(_DAMAGE.search(query) or (alike and mint not in alike))
 
 
 def _check_stored(request: Request) -> None:

@@ -101,3 +101,6 @@ class Requests(unittest.TestCase):
         for v in vectors["invalid"]:
             with self.subTest(v["why"]):
                 self.assertRaises(ParadoxError, parse_request, FILE.network, v["link"])
+        for v in vectors["damaged"]:
+            with self.subTest(v["why"]):
+                self.assertRaisesRegex(ParadoxError, "changed on its way", parse_request, FILE.network, v["link"])

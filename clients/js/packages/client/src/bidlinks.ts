@@ -149,7 +149,7 @@ export class Link {
 
   text(name: string): string {
     const value = this.values.get(name);
-    demand(value !== null, `the link has no ${name}; copy all of it`);
+    demand(value !== null, `the link was cut short or changed on its way, and has no ${name}`);
     return value;
   }
 
@@ -160,6 +160,7 @@ export class Link {
   }
 
   terms(network: Network): Terms {
+    this.text('sig'); // It follows the terms, so a link that ends within them is not judged by what is left.
     demand(this.text('network') === network.hash, 'the link is for another network');
     const terms = {
       seller: parseKey(this.text('seller')), item: this.text('item'), mint: parseKey(this.text('mint')),
@@ -234,7 +235,7 @@ export function readBid(network: Network, given: Linked): Bid {
     demand(lot !== undefined || (terms.opened === terms.ends && terms.tries === 1), 'the lot is not signed');
 
     const sigs = parts.text('buys').split('.');
-    demand(sigs.length === terms.tries, 'the link needs one signature for each try; copy all of it');
+    demand(sigs.length === terms.tries, 'the link was cut short or changed on its way, and needs one signature for each try');
     const buys = sigs.map((sig, attempt) => signedBuy(network, buyOf(network, terms, offer, attempt), offer.signer, sig));
     demand(parts.data === head + offerData(offer, buys.map((b) => b.sig)), 'the link was altered');
 

@@ -28,6 +28,13 @@ test('lots and bids are read as the vectors have them', () => {
   }
 });
 
+test('a lot that is cut short says so', () => {
+  const { lot } = valid[0];
+  for (let end = lot.indexOf('network='); end < lot.length - 2; end++) {
+    assert.throws(() => client.readLot(lot.slice(0, end)), /cut short|is damaged/, lot.slice(0, end));
+  }
+});
+
 test('a link that is cut or altered is refused', () => {
   const stride = 7;
   for (const [link, read] of [[valid[0].lot, client.readLot], [valid[2].link, client.readBid]]) {

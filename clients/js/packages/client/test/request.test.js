@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createMemoryStore, createParadoxClient, formatRequestLink, parseCheckoutLink, parseRequestLink } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient, formatRequestLink, parseCheckoutLink, parseRequestLink, parseSubscriptionLink } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 
 import { load } from '../../core/test/vectors.js';
@@ -20,6 +20,18 @@ test('links are read and written as the vectors have them', () => {
   assert.equal(parseRequestLink(network, page), undefined);
   for (const { why, link } of invalid.filter((v) => v.link !== page)) {
     assert.throws(() => parseRequestLink(network, link), core.isParadoxError, why);
+  }
+});
+
+test('a link that was damaged on its way says so, wherever it is cut', () => {
+  const network = core.networkOf(core.parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file)));
+  const { damaged, checkout } = load('docs/spec/vectors/request.json');
+  const whole = checkout[0].link;
+  const cuts = Array.from(whole, (_, end) => whole.slice(0, end)).filter((link) => link.includes('#pay:'));
+
+  for (const link of [...damaged.map((v) => v.link), ...cuts]) {
+    assert.throws(() => parseCheckoutLink(network, link), /cut short or changed on its way/, link);
+    assert.throws(() => parseSubscriptionLink(network, link.replace('#pay:', '#subscribe:')), /on its way/, link);
   }
 });
 
