@@ -22,6 +22,7 @@ export {
   parseAmount, parseIntentText, parseKey, parseNetworkFile, periodAt, splitItem, wrappedSol,
 } from '@phantom-paradox/core';
 export { refusesCluster, sendsItself } from '../packages/client/dist/clusters.js';
+export { findHolder } from '../packages/client/dist/holder.js';
 export { maxProofBytes, proofSteps } from '@phantom-paradox/core/proof';
 export { encode } from 'uqr';
 `;
@@ -47,7 +48,7 @@ const { outputFiles } = await build({
 // The page's scripts are checked against the packages' own types.
 const declarations = `// Made by clients/js/scripts/page.mjs. Do not edit.${contents}${types}`
   .replace(/'@phantom-paradox\/(\w+)(.*)'/g, "'../../../clients/js/packages/$1/dist$2/index.js'")
-  .replace("'../packages/", "'../../../clients/js/packages/")
+  .replaceAll("'../packages/", "'../../../clients/js/packages/")
   .replace("'uqr'", "'../../../clients/js/node_modules/uqr/dist/index.mjs'");
 
 for (const [name, made] of [['paradox.js', outputFiles[0].text], ['paradox.d.ts', declarations]]) {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 
+import { parseSubscriptionLink, subscriptionBudget } from '@phantom-paradox/client';
 import { createSubscriptions } from '@phantom-paradox/client/subscriptions';
 import { createKeypairSigner } from '@phantom-paradox/core';
 
@@ -58,6 +59,21 @@ describe('the session form', () => {
     await press(page, 'Change the terms');
     const [second] = await sessionsOnce(owner, ([{ maxVolume }]) => maxVolume === 8_000_000n);
     assert.deepEqual([second.used, second.expires, second.standing.payees, second.actions], [2_002_000n, first.expires, [shop.address], first.actions]);
+  });
+
+  test('extends a budget with a change if the longest life is chosen', bounded, async (t) => {
+    const [owner, key] = [await stage.counted('extending'), keyOf(4).address];
+    const terms = { key, mint: 'TUSD', maxVolume: '5', period: 'day', payees: [shop.address], lifetime: 86_400 };
+    await settles(client.setBudget({ signer: owner.signer, ...terms }));
+
+    const page = await stage.open(t, owner);
+    await page.click('#tab-sessions');
+    await press(page, 'Change');
+    await fill(page, 'open', { maxVolume: '8' });
+    await page.selectOption('#open [name=lifetime]', 'longest');
+    await press(page, 'Change the terms');
+    const [changed] = await sessionsOnce(owner, ([{ maxVolume }]) => maxVolume === 8_000_000n);
+    assert.equal(changed.expires - changed.standing.start, 366 * 86_400, 'the life');
   });
 
   test('replaces no terms that it has not shown', bounded, async (t) => {
@@ -129,6 +145,29 @@ describe('a subscription', () => {
     await press(other, 'End it');
     await sessionsOnce(customer, (listed) => listed.length === 0);
     await other.locator('#subscriptions').waitFor({ state: 'hidden' });
+  });
+
+  test('stays with its first wallet, and says so if its link was damaged', bounded, async (t) => {
+    const [first, friend] = await Promise.all([stage.counted('first'), stage.counted('friend')]);
+    const link = merchant.create('forwarded', { ...plan, label: 'News' });
+    const isTaken = async (page) => {
+      await sees(page, '#subscribe-state', 'Ask the merchant for a link of your own');
+      assert.deepEqual([await page.locator('#subscribe button:visible').count(), page.prompts], [0, 0]);
+    };
+
+    const early = await stage.open(t, friend, link);
+    await early.locator('#subscribe-approve').waitFor();
+    await settles(client.setBudget({ signer: first.signer, ...subscriptionBudget(parseSubscriptionLink(client.network, link)) }));
+    await press(early, 'Subscribe');
+    await isTaken(early);
+
+    await settles(client.revokeSession({ signer: first.signer, key: keyIn(link) }));
+    const late = await stage.open(t, friend, link);
+    await isTaken(late);
+    await fits(late, 'subscribe-taken');
+
+    await late.goto(`${link}.`);
+    await sees(late, '#subscribe-state', 'cut short or changed on its way');
   });
 
   test("shows what its key has already, and ends or replaces that only on the person's press", bounded, async (t) => {

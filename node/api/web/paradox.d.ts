@@ -15,6 +15,7 @@ export {
   parseAmount, parseIntentText, parseKey, parseNetworkFile, periodAt, splitItem, wrappedSol,
 } from '../../../clients/js/packages/core/dist/index.js';
 export { refusesCluster, sendsItself } from '../../../clients/js/packages/client/dist/clusters.js';
+export { findHolder } from '../../../clients/js/packages/client/dist/holder.js';
 export { maxProofBytes, proofSteps } from '../../../clients/js/packages/core/dist/proof/index.js';
 export { encode } from '../../../clients/js/node_modules/uqr/dist/index.mjs';
 export type {

@@ -7181,6 +7181,9 @@ function readLink(network, kind, link) {
     }
     return value || void 0;
   };
+  if (isDamaged(network, `?${text3}`, get("spl-token"))) {
+    throw invalid3("the link was cut short or changed on its way");
+  }
   if ((get("network") ?? network.hash) !== network.hash) {
     throw invalid3(`the link is for another network than ${network.name}`);
   }
@@ -7190,6 +7193,11 @@ function readLink(network, kind, link) {
   }
   const shown = (name, good) => query.getAll(name).find((value, _, all) => all.length === 1 && good(value));
   return { get, to, mint, label: shown("label", isLabel), message: shown("message", isMessage), returnUrl: shown("return", isReturn) };
+}
+var damage = /&(amp(;|%3[Bb])|#38;)|[?&](amount|expires|key|memo|network|per|since)=[^&]*[.,;:!?)\]}>'"]$/;
+function isDamaged({ mints }, query, given = "") {
+  const alike = mints.filter(({ mint }) => mint.startsWith(given) || given.startsWith(mint));
+  return damage.test(query) || alike.length > 0 && alike.every(({ mint }) => mint !== given);
 }
 async function findPayment(settings, nodes, input, { signal, state } = {}) {
   if (state !== void 0 && state !== "confirmed" && state !== "settled") {
@@ -7464,7 +7472,7 @@ var Link2 = class {
   }
   text(name) {
     const value = this.values.get(name);
-    demand(value !== null, `the link has no ${name}; copy all of it`);
+    demand(value !== null, `the link was cut short or changed on its way, and has no ${name}`);
     return value;
   }
   integer(name) {
@@ -7473,6 +7481,7 @@ var Link2 = class {
     return BigInt(text3);
   }
   terms(network) {
+    this.text("sig");
     demand(this.text("network") === network.hash, "the link is for another network");
     const terms = {
       seller: parseKey(this.text("seller")),
@@ -7544,7 +7553,7 @@ function readBid(network, given) {
     checkOffer(network, terms, offer);
     demand(lot !== void 0 || terms.opened === terms.ends && terms.tries === 1, "the lot is not signed");
     const sigs = parts.text("buys").split(".");
-    demand(sigs.length === terms.tries, "the link needs one signature for each try; copy all of it");
+    demand(sigs.length === terms.tries, "the link was cut short or changed on its way, and needs one signature for each try");
     const buys = sigs.map((sig, attempt) => signedBuy(network, buyOf(network, terms, offer, attempt), offer.signer, sig));
     demand(parts.data === head + offerData(offer, buys.map((b) => b.sig)), "the link was altered");
     const { seller, item, mint, expires } = terms;
@@ -9861,6 +9870,8 @@ async function closeEarlier({ settings }, key, { id, signed, state }) {
 
 // packages/client/dist/budgets.js
 var signatureLife = 600;
+var repeatWindow = 3600;
+var termsOf = (maxVolume, payees2 = [], actions2 = []) => [maxVolume, [...payees2].sort(), actions2.filter((action) => action !== "cancel").sort()].join(";");
 function lastBoundary(period, start, now) {
   return periodAt(period, start, now + maxStandingLife).start;
 }
@@ -9871,6 +9882,8 @@ var Budget = class {
   now;
   /** The standing session that the call replaces. */
   replaced;
+  /** The end of that session, if the call keeps it. */
+  keptEnd = Infinity;
   /** Throws if the terms are wrong. */
   constructor(settings, wish, key, now) {
     this.settings = settings;
@@ -9909,10 +9922,15 @@ var Budget = class {
   /** Finds the session to replace, once the key's other changes have settled. It returns an unsettled intent with the same terms. */
   async look(owner, mayWait = true) {
     const { now, wish } = this;
-    const { mint } = this.build(1n, now);
+    this.keptEnd = Infinity;
+    const draft = this.build(1n, now);
+    const { mint } = draft;
     const { listed, opens, revokes } = await owner.changes(this.key);
     const current = listed.find((s) => s.key === this.key && s.mint === mint && s.expires > now && !isSpent(s));
     this.replaced = current?.standing;
+    if (current?.standing !== void 0 && await this.keepsEnd(owner, current, draft)) {
+      this.keptEnd = current.expires;
+    }
     const moving = [...opens.filter(({ intent }) => intent.kind === "session" && intent.mint === mint), ...revokes].filter((s) => s.state === "accepted" || !isStalled(s) && (s.why === void 0 || s.why.code === "deferred"));
     const [only] = moving;
     if (moving.length === 1 && isBuiltBy(this.settings.network, only.intent, (nonce, created) => this.build(nonce, created))) {
@@ -9929,17 +9947,38 @@ var Budget = class {
     if (wish.replaces !== void 0 && wish.replaces !== (this.replaced?.nonce ?? null)) {
       throw refusedError(this.key, "session_exists", "the key's terms have changed meanwhile; look at them again", "", "replaces");
     }
+    if (wish.actions === void 0 && current?.actions.includes("buy") && !current.actions.includes("pay")) {
+      throw wrongArgument("actions", "the key's budget can only buy, so a change must specify its actions");
+    }
     return void 0;
   }
+  /** Reports whether the call specifies no end, and changes a session's terms or retries a recent change. */
+  async keepsEnd(owner, current, draft) {
+    const { ends: ends2, lifetime, subscription } = this.wish;
+    if (ends2 !== void 0 || lifetime !== void 0 || subscription) {
+      return false;
+    }
+    const { maxVolume, standing: standing2, actions: actions2 } = current;
+    if (termsOf(maxVolume, standing2.payees, actions2) !== termsOf(draft.maxVolume, draft.payees, draft.actions)) {
+      return true;
+    }
+    const last = await owner.recentOpening(this.key, standing2.nonce, Number(this.now) - repeatWindow);
+    return last?.replaces !== void 0 && last.ends < this.defaultEnd(Number(last.created));
+  }
+  defaultEnd(created) {
+    const { period } = this.wish;
+    const start = this.replaced?.start ?? created;
+    return period === void 0 ? created + maxStandingLife : lastBoundary(period, start, created);
+  }
   endOf(created) {
-    const { period, ends: ends2, lifetime, subscription } = this.wish;
+    const { ends: ends2, lifetime, subscription } = this.wish;
     if (ends2 !== void 0) {
       return ends2;
     }
-    if (lifetime !== void 0 || period === void 0) {
-      return created + (lifetime ?? maxStandingLife);
+    if (lifetime !== void 0) {
+      return created + lifetime;
     }
-    return lastBoundary(period, this.replaced?.start ?? created, created) - (subscription ? 1 : 0);
+    return Math.min(this.keptEnd, this.defaultEnd(created) - (subscription ? 1 : 0));
   }
 };
 
@@ -10144,10 +10183,11 @@ function afterProof({ stage, renews }, { proof }) {
 
 // packages/client/dist/owner.js
 var maxSessions = 16;
+var maxRecentOpenings = 16;
 var clockTolerance2 = 30n;
 var isHeld = (s) => s.state === "accepted" || s.confirmed !== void 0;
 var isTooLate = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && ["nonce_used", "equivocation"].includes(error.context.code);
-var termsOf = (i) => [i.mint, i.maxVolume, i.expires - i.created, i.actions.filter((a) => a !== "cancel"), i.ends && i.ends - i.created, i.period, i.payees, i.replaces].join(";");
+var termsOf2 = (i) => [i.mint, i.maxVolume, i.expires - i.created, i.actions.filter((a) => a !== "cancel"), i.ends && i.ends - i.created, i.period, i.payees, i.replaces].join(";");
 var excludes = (s, draft) => s.key === draft.to && s.mint === draft.mint && !s.confirmed && !s.revoke && !isSpent(s) && s.expires > draft.created + clockTolerance2;
 var Owner = class {
   parts;
@@ -10167,7 +10207,7 @@ var Owner = class {
     const hasRunOut = (s) => isHeld(s) && current?.confirmed === true && isSpent(current);
     const isRevoked = (s) => revokes.some((r) => !isStalled(r) && r.intent.created >= s.intent.created);
     const isOver = (s) => isStalled(s) || s.intent.expires <= draft.created || hasRunOut(s) || isRevoked(s);
-    const first = opens.find((s) => termsOf(s.intent) === termsOf(draft) && !isOver(s));
+    const first = opens.find((s) => termsOf2(s.intent) === termsOf2(draft) && !isOver(s));
     if (first !== void 0) {
       return { id: first.id, signed: first.intent, reference: "", node: first.node, state: first.state, resumed: true };
     }
@@ -10321,6 +10361,19 @@ var Owner = class {
   /** Asks what became of an intent. */
   status(id) {
     return fetchStatus(this.parts.settings, this.parts.nodes, id, this.signal);
+  }
+  /** Returns the wallet's settled opening for a key under a nonce, if it was signed after `since`, in unix seconds. */
+  async recentOpening(key, nonce, since) {
+    const { signer: { address: address2 }, signal } = this;
+    const path2 = `/api/wallets/${key}/history?kind=session&with=${address2}&since=${since}&limit=${maxRecentOpenings}`;
+    const ids = await this.parts.nodes.ask({ path: path2, signal }, (a) => a.objects("history").map((row) => row.id("id")));
+    for (const id of ids.slice(0, maxRecentOpenings)) {
+      const { intent } = await this.status(id);
+      if (intent?.kind === "session" && intent.from === address2 && intent.nonce === nonce) {
+        return intent.created > since ? intent : void 0;
+      }
+    }
+    return void 0;
   }
 };
 
@@ -14345,6 +14398,32 @@ function subscriptionOf(network, { standing: standing2, maxVolume, used, expires
   return { to: standing2.payees[0], amount, per, maxVolume, next: used > 0n ? standing2.renews : void 0, ends: expires };
 }
 
+// packages/client/dist/subscriptions/customer.js
+var maxOpenings = 1e3;
+async function findCustomer({ settings, nodes, signal }, { key, to }) {
+  const ids = [];
+  for await (const page of pages(nodes, `/api/wallets/${key}/history`, new URLSearchParams({ kind: "session" }), signal)) {
+    if (page.textOr("next", "") !== "" && ids.length >= maxOpenings) {
+      throw page.wrong(`more than ${maxOpenings} openings name the subscription's key; give the customer a new reference`);
+    }
+    ids.push(...page.objects("history").map((row) => row.id("id")));
+  }
+  for (const id of ids.reverse()) {
+    const status = await fetchStatus(settings, nodes, id, signal, { final: true }).catch(keepUnreadable);
+    const opening = isUnreadable(status) || status.state !== "settled" ? void 0 : status.intent;
+    if (opening?.kind === "session" && opening.to === key && opening.payees?.join() === to) {
+      return opening.from;
+    }
+  }
+  return void 0;
+}
+
+// packages/client/dist/holder.js
+function findHolder(client, link, signal) {
+  const { settings, nodes, time } = partsOf.get(client);
+  return findCustomer(new Inquiry(settings, nodes, time, signal), link);
+}
+
 // packages/core/dist/ledger/batch.js
 var maxBatchRootBytes = 1 << 20;
 function decodeBatchRoot(block) {
@@ -15504,6 +15583,7 @@ export {
   encodeHex,
   entryRent,
   feeOf,
+  findHolder,
   findLinks,
   findMint,
   formatDecimal,

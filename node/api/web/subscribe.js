@@ -8,7 +8,7 @@ import { at, make } from "./dom.js";
 import { describeReceiveOnly, isClosing, refuseReceiveOnly } from "./entry.js";
 import { client, money, storageKey } from "./network.js";
 import { attempt, explainLink } from "./notice.js";
-import { parseSubscriptionLink, subscriptionBudget, subscriptionTerm } from "./paradox.js";
+import { findHolder, parseSubscriptionLink, subscriptionBudget, subscriptionTerm } from "./paradox.js";
 import { quote } from "./quote.js";
 import { describeTogether, liveOf, onSessions, readSessions, revoke, sessions, setBudget } from "./sessionstate.js";
 import { endSubscription, keepName } from "./subscribed.js";
@@ -23,17 +23,26 @@ import { onVault } from "./vault.js";
 
 /**
  * @typedef {object} Stage
- * @property {"visitor" | "own" | "checking" | "new" | "pending" | "active" | "change" | "conflict" | "ending"} name
+ * @property {"visitor" | "own" | "checking" | "taken" | "new" | "pending" | "active" | "change" | "conflict" | "ending"} name
  * @property {Session} [session] is what the link's key has now.
  */
 
 /** How long before its end a subscription can be extended, in seconds. */
 const lastDays = 31 * 86_400;
 
-const titles = { change: "New terms", pending: "Subscribing…", active: "Subscribed", ending: "Ending…" };
+/** How long the page waits to learn who holds a link, in milliseconds. */
+const holderTimeout = 15_000;
+
+const titles = { taken: "This link is taken", change: "New terms", pending: "Subscribing…", active: "Subscribed", ending: "Ending…" };
 
 /** The link that is shown. @type {Link | undefined} */
 let current;
+
+/**
+ * The wallet that has approved a link first, or "" if none is known. A link has no entry until the node has answered.
+ * @type {WeakMap<Link, string>}
+ */
+const holders = new WeakMap();
 
 /** Returns the mint of the subscription that is shown, if there is one. */
 export const subscribedMint = () => current?.mint;
@@ -43,14 +52,17 @@ export const subscribedMint = () => current?.mint;
  * @param {Link} link
  * @returns {Stage}
  */
-function stageOf({ to, key, mint, per, maxVolume }, among = sessions) {
+function stageOf(link, among = sessions) {
+  const { to, key, mint, per, maxVolume } = link;
+  const holder = holders.get(link);
   if (signer === undefined) return { name: "visitor" };
   if (signer.address === to || signer.address === key) return { name: "own" };
-  if (among === undefined || state === undefined) return { name: "checking" };
+  if (among === undefined || state === undefined || holder === undefined) return { name: "checking" };
 
   const live = liveOf(among, key);
   const session = live.find((other) => other.mint === mint) ?? live.at(0);
   if (session?.revoke) return { name: "ending", session };
+  if (holder !== "" && holder !== signer.address) return { name: "taken", session };
   if (among.pending.some((other) => other.key === key)) return { name: "pending", session };
   if (session === undefined) return { name: "new" };
   if (session.mint !== mint || session.standing?.period !== per) return { name: "conflict", session };
@@ -93,6 +105,8 @@ function describeStage(link, { name, session }) {
     new: rule,
     own: "This is your own link. Send it to the customer.",
     checking: "Checking whether you have subscribed…",
+    taken: "Another wallet has approved this link first, and the link stays with that wallet. "
+      + "Ask the merchant for a link of your own.",
     pending: "You have signed. Waiting for the network…",
     active: subscription ? `${describeNext(subscription)} ${describeShortfall(subscription, link.mint)}`.trim() : "",
     change: isOther
@@ -124,7 +138,7 @@ function drawTerms(link, stage) {
 
   if (session && (name === "active" || name === "ending")) {
     if (name === "active") facts.push(["Ends", dateOf(session.expires)]);
-  } else {
+  } else if (name !== "taken") {
     if (session === undefined) facts.push(["First charge", "can come at once"]);
     facts.push(["Charges", `at most ${periods.toLocaleString()}, or ${money(BigInt(periods) * maxVolume, mint)} in all`], ["Ends", dateOf(ends)]);
   }
@@ -139,6 +153,19 @@ function drawTerms(link, stage) {
 const canPayIn = (mint) => Boolean(state?.entries.some((entry) => entry.mint === mint)) && !isClosing(mint) && !describeReceiveOnly(mint);
 
 /**
+ * Asks who holds a link, unless that is known. If the node cannot tell, the page goes on: the merchant charges only the
+ * first wallet in any case.
+ * @param {Link} link
+ */
+async function readHolder(link) {
+  if (holders.get(link)) return;
+
+  const holder = await findHolder(client, link, AbortSignal.timeout(holderTimeout)).catch(() => undefined);
+  holders.set(link, holder ?? holders.get(link) ?? "");
+  draw();
+}
+
+/**
  * Signs the terms of a link, after a deposit of at most `topUp`.
  * @param {Link} link
  * @param {Session | undefined} shown is the session that the approval replaces.
@@ -147,7 +174,8 @@ const canPayIn = (mint) => Boolean(state?.entries.some((entry) => entry.mint ===
 async function approve(link, shown, topUp) {
   const { to, key, mint, amount, per, label = "" } = link;
   const { address } = connected();
-  await readState();
+  await Promise.all([readState(), readHolder(link)]);
+  if (stageOf(link).name === "taken") return;
   refuseReceiveOnly(mint);
 
   const pay = async () => {
@@ -222,7 +250,7 @@ function draw() {
   drawTerms(link, stage);
 
   const isOwn = session !== undefined && asSubscription(session)?.to === link.to;
-  const canEnd = name === "active" || name === "conflict" || (name === "change" && isOwn);
+  const canEnd = name === "active" || name === "conflict" || ((name === "change" || name === "taken") && isOwn);
   const end = () => (isOwn ? endSubscription(link.key, link.to) : revoke(link.key));
   drawButton("subscribe-approve", labelOf(link, stage, topUp), () => approve(link, session, topUp));
   drawButton("subscribe-end", canEnd ? (isOwn ? "End the subscription" : "End the earlier session") : "", end);
@@ -255,11 +283,15 @@ function open() {
   drawReturn(at("subscribe-return"), current.returnUrl);
   say(at("subscribe-price"), `${money(current.amount, current.mint)} each ${current.per}`);
   draw();
+  void readHolder(current);
 }
 
 /** Opens a subscription now and whenever the page's address gets one. It must start after the checkout. */
 export function startSubscribe() {
   for (const on of [onSessions, onState, onVault, onActivity]) on(draw);
+
+  // Two wallets can approve at nearly the same time, and only the settled order tells which was first.
+  onSessions(() => void (current && stageOf(current).name === "active" && readHolder(current)));
   window.addEventListener("hashchange", open);
   open();
 }
