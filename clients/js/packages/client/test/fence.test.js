@@ -2,14 +2,13 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, utimesSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync } from 'node:fs';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
 import { createFileStore } from '@phantom-paradox/client/node';
 
-import { newDirectory, writeRecordFiles } from './directory.js';
+import { newDirectory } from './directory.js';
 import { file, json, mint, problem, signerOf } from './fake.js';
 import { world } from './ledger.js';
 
@@ -33,14 +32,14 @@ function setup () {
   return { ...w, startLast };
 }
 
-/** Returns a directory with the records that a task of the last release has left. */
+/** Returns a directory with the database and the log that a task of the last release has left. */
 async function leftBy (t, task) {
   const used = newDirectory(t);
   const store = last.createFileStore(used);
   await task(store);
 
-  const directory = newDirectory(t); // This process keeps the first one claimed.
-  writeRecordFiles(directory, await store.list());
+  const directory = newDirectory(t); // This process keeps the first one open.
+  cpSync(used, directory, { recursive: true });
   return directory;
 }
 
@@ -60,7 +59,10 @@ for (const [name, call] of Object.entries(calls)) {
     await createFileStore(fresh).list();
 
     const signer = { ...alice, sign: () => assert.fail('want no signature, got a request for one') };
-    for (const directory of [imported, fresh]) await assert.rejects(call(startLast(last.createFileStore(directory)), signer), { code: 'EISDIR' });
+    for (const directory of [imported, fresh]) {
+      await assert.rejects(call(startLast(last.createFileStore(directory)), signer), /has version 2/);
+    }
+    await device(createFileStore(imported)).pay(payment);
     assert.equal(paid(alice), 5n);
   });
 }
@@ -97,11 +99,9 @@ test('the checkout waits until the last release has stopped', withRelease, async
   await once(old.stdout, 'data');
 
   const store = createFileStore(directory);
-  await assert.rejects(store.list(), /earlier release .* stop it/);
-  assert.ok(!readdirSync(directory).includes('outbox.db'), 'want no database, got one');
+  await assert.rejects(store.list(), /Stop that process/);
 
   old.kill('SIGKILL');
   await once(old, 'exit');
-  utimesSync(join(directory, 'writer'), 1, 1); // Its lease is over.
   assert.deepEqual(await store.list(), [{ reference: 'job' }]);
 });
