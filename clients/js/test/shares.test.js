@@ -23,7 +23,7 @@ async function until(holds) {
   while (!(await holds())) await systemClock.sleep(100);
 }
 
-/** Returns by how much a step changes the balances of Ann, Bob, the platform and the studio. */
+/** Returns by how much a step changes the balances of Ann, Bob, the platform and the studio. The fee is 0.1%. */
 async function changesBy(step) {
   const balances = () => Promise.all([ann, bob, platform, studio].map(balanceOf));
   const old = await balances();
@@ -32,7 +32,7 @@ async function changesBy(step) {
 }
 
 before(async () => {
-  net = await startNetwork(['--members', '1', '--observers', '0', '--network-version', '4', '--fee-bps', '0']);
+  net = await startNetwork(['--members', '1', '--observers', '0', '--network-version', '4']);
   client = clientOf(net.file);
   const wallets = await Promise.all(['ann', 'bob', 'platform', 'studio'].map((name) => net.fundedWallet(name, 50)));
   [ann, bob, platform, studio] = wallets.map(({ signer }) => signer);
@@ -46,7 +46,7 @@ test('shares need the amendment, which an old network file need not have', bound
   await assert.rejects(client.pay(wish), /--network-version 5/);
 
   await net.paradox('testnet', 'amend', '--network-version', '5', '--home', net.home);
-  assert.deepEqual(await changesBy(() => settled(client.pay(wish))), [-1_000_000n, 990_000n, 10_000n, 0n]);
+  assert.deepEqual(await changesBy(() => settled(client.pay(wish))), [-1_001_000n, 990_000n, 10_000n, 0n]);
   client = clientOf(await readNetworkFile(join(net.home, 'network.json')));
 });
 
@@ -57,7 +57,7 @@ test('a platform takes 10% of an order, and both payees refund it', bounded, asy
   await settled(client.pay({ ...wish, shares: { [platform.address]: '9%' }, reference: 'short' }));
   assert.equal(await client.findPayment(order), undefined);
 
-  assert.deepEqual(await changesBy(() => settled(client.pay(wish))), [-10_000_000n, 9_000_000n, 1_000_000n, 0n]);
+  assert.deepEqual(await changesBy(() => settled(client.pay(wish))), [-10_010_000n, 9_000_000n, 1_000_000n, 0n]);
   const payment = await order.paid();
   const [listed] = await Array.fromAsync(client.payments({ to: bob.address }));
   const [share] = await Array.fromAsync(client.shares(platform.address));
@@ -73,7 +73,7 @@ test('a platform takes 10% of an order, and both payees refund it', bounded, asy
     assert.deepEqual(last.others, [{ wallet: platform.address, part: 1_000_000n, holds: 0n }]);
     await settled(last);
   };
-  assert.deepEqual(await changesBy(refund), [10_000_000n, -9_000_000n, -1_000_000n, 0n]);
+  assert.deepEqual(await changesBy(refund), [10_000_000n, -9_009_000n, -1_001_000n, 0n]);
 });
 
 test('a studio earns from a resale at a new price, and from an auction', bounded, async () => {
@@ -87,12 +87,12 @@ test('a studio earns from a resale at a new price, and from an auction', bounded
   const first = await client.ask({ signer: ann, item, mint, amount: '10', shares, reference: 'sword' });
   const ask = await client.changePrice({ signer: ann, ask: first, amount: '20' });
   const buy = () => settled(client.buy({ signer: bob, ask }));
-  assert.deepEqual(await changesBy(buy), [18_600_000n, -20_000_000n, 400_000n, 1_000_000n]);
+  assert.deepEqual(await changesBy(buy), [18_600_000n, -20_020_000n, 400_000n, 1_000_000n]);
 
   const lot = await client.openLot({ signer: bob, item, mint, least: '1', duration: 8 });
   const bids = [await client.bid({ signer: ann, lot, amount: '4' })];
   const close = async () => settled((await client.closeLot({ signer: bob, lot, bids })).sale);
-  assert.deepEqual(await changesBy(close), [-4_000_000n, 3_800_000n, 0n, 200_000n]);
+  assert.deepEqual(await changesBy(close), [-4_004_000n, 3_800_000n, 0n, 200_000n]);
 
   const royalties = await Array.fromAsync(client.shares(studio.address), (share) => [share.ask.item, share.amount]);
   assert.deepEqual(royalties, [[item, 200_000n], [item, 1_000_000n]]);

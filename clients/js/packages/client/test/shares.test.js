@@ -36,6 +36,16 @@ for (const [name, scenario] of Object.entries(splitScenarios)) {
   });
 }
 
+test("a stranger's share for the shop's session key does not change whose part that key refunds", async () => {
+  const client = splitWorld().device();
+  const key = signerOf('till');
+  await client.openSession({ signer: shop, key, mint: mint.symbol, maxVolume: '20', actions: ['pay'] });
+  const payment = await client.pay(named({ ...order, signer: ann, shares: { [key.address]: '1' } }));
+
+  const { signed } = await client.refund(payment, { signer: key });
+  assert.deepEqual([signed.from, signed.amount], [shop.address, 9_000_000n]);
+});
+
 test('a lost outbox does not pay a split again', async (t) => {
   const { ledger, device } = splitWorld();
   const pay = () => device(createFileStore(temporaryDirectory(t))).pay({ ...order, signer: ann, reference: 'order' });
@@ -167,6 +177,17 @@ test('an ask adds the royalty that is due, and its repeat continues it after tha
     assert.equal((await client.ask({ ...wish, amount: 10_000_000n })).id, ask.id);
   }
   await assert.rejects(client.ask({ ...wish, shares: undefined }), { code: core.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT });
+});
+
+test('a stored draft of an ask is signed with the royalty that is due by then', async () => {
+  const { ledger, device } = splitWorld();
+  const store = createTableStore();
+  const closed = { address: ann.address, sign: () => Promise.reject(new Error('the wallet was closed')) };
+  await assert.rejects(device(store).ask({ ...sword, signer: closed, reference: 'sword' }));
+  assert.deepEqual((await store.list()).map(({ reference, sig }) => [reference, sig]), [['sword', undefined]]);
+
+  ledger.royalty = 500;
+  assert.deepEqual(sharesIn(await device(store).ask({ ...sword, reference: 'sword' })), { [studio.address]: 500_000n });
 });
 
 test('a new price at which the shares and the royalty do not fit leaves the old ask open', async () => {

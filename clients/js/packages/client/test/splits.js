@@ -109,13 +109,12 @@ splitScenarios['each payee refunds only its own part, through one outbox'] = asy
   await assert.rejects(client.refund(payment, { ...own, amount: '1.000001', reference: 'a' }), refused);
   await assert.rejects(client.refund(payment, { signer: shop, amount: '9.000001', reference: 'a' }), refused);
   await assert.rejects(client.refund(payment, { signer: referrer, from: referrer.address }), refused);
-  await assert.rejects(client.refund(payment, { signer: platform }), ({ context }) => context.field === 'from');
 
   const part = await client.refund(payment, { ...own, amount: '0.6', reference: 'a' });
   const other = await client.refund(payment, { signer: shop, amount: '8.9', reference: 'a' });
   assert.deepEqual([part.reference, part.signed.memo], [`${other.reference} by ${platform.address}`, other.reference]);
   assert.deepEqual(other.others, [{ wallet: platform.address, part: 1_000_000n, holds: 400_000n }]);
-  assert.equal((await device().refund(payment, { ...own, amount: '0.6', reference: 'a' })).id, part.id);
+  assert.equal((await device().refund(payment, { signer: platform, amount: '0.6', reference: 'a' })).id, part.id);
 
   // The outbox counts a payee's refunds even if the node hides them.
   ledger.forge = () => [];
