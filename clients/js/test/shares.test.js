@@ -14,8 +14,9 @@ const mint = 'TUSD';
 
 let net, client, ann, bob, platform, studio;
 
-const clientOf = (network) =>
-  createParadoxClient({ network, nodes: net.nodes, store: createMemoryStore(), pollInterval: 50, answerTimeout: deadline });
+const clientOf = (network) => createParadoxClient({
+  network, nodes: net.nodes, store: createMemoryStore(), pollInterval: 50, answerTimeout: deadline,
+});
 const settled = async (sent) => client.waitFor(await sent, 'settled');
 const balanceOf = async ({ address }) => (await client.wallet(address)).entries.find((e) => e.symbol === mint)?.balance;
 
@@ -42,7 +43,8 @@ before(async () => {
 after(() => net?.stop(), bounded);
 
 test('shares need the amendment, which an old network file need not have', bounded, async () => {
-  const wish = { signer: ann, to: bob.address, mint, amount: '1', shares: { [platform.address]: '1%' }, reference: 'first' };
+  const shares = { [platform.address]: '1%' };
+  const wish = { signer: ann, to: bob.address, mint, amount: '1', shares, reference: 'first' };
   await assert.rejects(client.pay(wish), /--network-version 5/);
 
   await net.paradox('testnet', 'amend', '--network-version', '5', '--home', net.home);
@@ -65,7 +67,8 @@ test('a platform takes 10% of an order, and both payees refund it', bounded, asy
 
   const answer = await fetch(`${net.nodes[0]}/api/intents/${payment.id}`);
   const { payees } = verifyProof(client.file, await answer.bytes());
-  assert.deepEqual(payees.map(({ to, amount }) => [to, amount]), [[bob.address, 9_000_000n], [platform.address, 1_000_000n]]);
+  const parts = payees.map(({ to, amount }) => [to, amount]);
+  assert.deepEqual(parts, [[bob.address, 9_000_000n], [platform.address, 1_000_000n]]);
 
   const refund = async () => {
     await settled(client.refund(share, { signer: platform, from: platform.address }));
@@ -81,7 +84,8 @@ test('a studio earns from a resale at a new price, and from an auction', bounded
     await client.openEntry({ signer: studio, mint: symbol });
   }
   await until(async () => (await client.wallet(studio.address)).entries.length === client.network.mints.length);
-  const { intent: { item } } = await settled(client.issue({ signer: studio, item: 'sword', to: ann.address, royalty: '5%' }));
+  const issue = { signer: studio, item: 'sword', to: ann.address, royalty: '5%' };
+  const { item } = (await settled(client.issue(issue))).intent;
 
   const shares = { [platform.address]: '2%' };
   const first = await client.ask({ signer: ann, item, mint, amount: '10', shares, reference: 'sword' });

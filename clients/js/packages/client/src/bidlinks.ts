@@ -68,7 +68,9 @@ const maxInteger = 2n ** 63n - 1n;
 // The end of the year 9999, so that every time can be shown as a date.
 const maxTime = 253_402_300_799n;
 
-const termNames = ['seller', 'item', 'mint', 'least', 'step', 'royalty', 'opened', 'ends', 'expires', 'nonce', 'tries'] as const;
+const termNames = [
+  'seller', 'item', 'mint', 'least', 'step', 'royalty', 'opened', 'ends', 'expires', 'nonce', 'tries',
+] as const;
 
 const namesIn = (terms: Terms): (keyof Terms)[] => termNames.filter((name) => terms[name] !== undefined);
 
@@ -121,7 +123,8 @@ export function checkOffer(network: Network, t: Terms, offer: Omit<Offer, 'nonce
 /** Builds the ask that accepts an offer in a try, from 0. */
 export function askOf(network: Network, t: Terms, { bidder, amount, placed }: Offer, attempt: number): AskIntent {
   return createAskIntent(network, {
-    from: t.seller, to: bidder, item: t.item, mint: t.mint, amount, royalty: t.royalty, nonce: t.nonce + BigInt(attempt),
+    from: t.seller, to: bidder, item: t.item, mint: t.mint, amount, nonce: t.nonce + BigInt(attempt),
+    royalty: t.royalty,
     created: t.opened, lifetime: Number(t.expires - t.opened), memo: `${memoPrefix}${placed} ${termsId(network, t).slice(-32)}`,
   });
 }

@@ -1,5 +1,7 @@
 // What the nodes know that bears on a lot or a bid. Only a sale is proven; the rest is their word.
-import { feeOf, fittingRates, formatPercentage, intentId, parseIntentId, signingKey, splitItem } from '@phantom-paradox/core';
+import {
+  feeOf, fittingRates, formatPercentage, intentId, parseIntentId, signingKey, splitItem,
+} from '@phantom-paradox/core';
 import type { Intent, IntentId, Key } from '@phantom-paradox/core';
 
 import { askOf, demand } from './bidlinks.js';

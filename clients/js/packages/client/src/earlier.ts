@@ -96,7 +96,8 @@ export class EarlierPayments {
 
       const settled = page.objects('history');
       const isAccepted = (row: Answer): boolean => heightOf(row) <= accepted;
-      const counted = [...page.objects('unsettled'), ...settled].filter((row) => !isAccepted(row) && row.raw('leg') !== 'share');
+      const counted = [...page.objects('unsettled'), ...settled]
+        .filter((row) => !isAccepted(row) && row.raw('leg') !== 'share');
       for (const row of counted.slice(0, maxRows - rows)) {
         if (await this.isMissing(row)) {
           const last = row.raw('state') === 'settled' && row.has('height') ? Math.max(height, heightOf(row)) : height;

@@ -29,7 +29,7 @@ export interface Resale {
 /** Throws unless the network has shares and royalties. Its file can lack the amendment that has brought them. */
 export async function demandShares({ settings, nodes, signal }: Asker, field: string): Promise<void> {
   const hasAdopted = (a: Answer): boolean =>
-    a.objects('amendments').some((amendment) => amendment.has('version') && amendment.number('version') >= sharesVersion);
+    a.objects('amendments').some((change) => change.has('version') && change.number('version') >= sharesVersion);
   if (settings.file.version < sharesVersion && !(await nodes.ask({ path: '/api/network', signal }, hasAdopted))) {
     throw wrongArgument(field, `the network has no shares or royalties yet, so nothing is signed. ${amendAdvice}`);
   }
@@ -63,7 +63,8 @@ export async function royaltyDue(asker: Asker, { seller, item, mint }: Resale): 
   }
 
   const { nodes, signal, witness = '' } = asker;
-  const rate = await nodes.ask({ path: `/api/items/${item}?limit=1`, only: witness, signal, accept: [404] }, readRoyalty);
+  const question = { path: `/api/items/${item}?limit=1`, only: witness, signal, accept: [404] };
+  const rate = await nodes.ask(question, readRoyalty);
   return rate > 0n && (await payableMints(asker, issuer)).includes(mint) ? rate : 0n;
 }
 

@@ -31,7 +31,10 @@ export interface WebhookPayment {
   /** In base units, as the client reads every bigint. */
   readonly amount: bigint;
   readonly memo: string | undefined;
-  /** Reports whether it has a request's payee, mint and reference, and at least its amount. It throws for a request with shares. */
+  /**
+   * Reports whether it has a request's payee, mint and reference, and at least its amount. It throws for a request
+   * with shares.
+   */
   readonly pays: (request: RequestInput) => boolean;
 }
 
@@ -51,7 +54,10 @@ export interface WebhookEvent {
   readonly payments: readonly WebhookPayment[];
   /** The wallet's shares of payments to others, and of sales. */
   readonly shares: readonly WebhookShare[];
-  /** The ids of further payments and shares, in mints that the network file lacks. `paradox network update` gets those. */
+  /**
+   * The ids of further payments and shares, in mints that the network file lacks. `paradox network update` gets
+   * those.
+   */
   readonly unreadable?: readonly IntentId[];
 }
 
@@ -161,7 +167,8 @@ export async function readWebhook(network: Network, call: WebhookCall, now: numb
 
     const data = message.object('data');
     const isShare = (i: Answer): boolean => i.raw('leg') === 'share';
-    const received = data.objects('intents').filter((i) => (i.text('kind') === 'pay' || isShare(i)) && i.text('direction') === 'in');
+    const received = data.objects('intents')
+      .filter((i) => (i.text('kind') === 'pay' || isShare(i)) && i.text('direction') === 'in');
     const isUnknown = (i: Answer): boolean => lacksMint(network, i.raw('mint'));
     const known = received.filter((i) => !isUnknown(i));
     const payments = known.filter((i) => !isShare(i)).map((i) => readPayment(network, data.key('wallet'), i));

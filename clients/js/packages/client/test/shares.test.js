@@ -18,10 +18,12 @@ import { createTableStore } from './table.js';
 const vectors = load('docs/spec/vectors/splitting.json');
 const [ann, studio] = ['ann', 'studio'].map(signerOf);
 const sword = { signer: ann, item: `${studio.address}/sword`, mint: mint.symbol, amount: '10' };
+const conflict = { code: core.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT };
 
 const partsIn = (list) => list.map(({ to, amount }) => [to, BigInt(amount)]);
 const sharesIn = ({ signed }) => Object.fromEntries(partsIn(signed.shares ?? []));
-const refusedFor = (field) => ({ code, context }) => code === core.PARADOX_ERROR__INTENT__INVALID && context.field === field;
+const refusedFor = (field) => ({ code, context }) =>
+  code === core.PARADOX_ERROR__INTENT__INVALID && context.field === field;
 
 function temporaryDirectory(t) {
   const directory = mkdtempSync(join(tmpdir(), 'paradox-shares-'));
@@ -46,6 +48,44 @@ test("a stranger's share for the shop's session key does not change whose part t
   assert.deepEqual([signed.from, signed.amount], [shop.address, 9_000_000n]);
 });
 
+test('the repeat of an unanswered split sends the stored signature, since its fee is right', async () => {
+  const { ledger, device } = splitWorld();
+  const client = device();
+  const wish = named({ ...order, signer: ann });
+  ledger.outage = 'before';
+  const { context } = await client.pay(wish).catch((error) => error);
+
+  ledger.outage = undefined;
+  ledger.clock.time += 5000;
+  assert.equal((await client.pay(wish)).id, context.id);
+});
+
+test("another device's payment with the same nonce is a twin only if it has the same shares", async () => {
+  for (const [wallet, isTwin] of [[platform, true], [referrer, false]]) {
+    const { ledger, device } = splitWorld();
+    const client = device();
+    const wish = named({ ...order, signer: ann });
+    ledger.outage = 'before';
+    await assert.rejects(client.pay(wish));
+
+    ledger.outage = undefined;
+    ledger.clock.time += 5000;
+    await device().pay({ ...wish, shares: { [wallet.address]: '10%' } });
+    await assert.rejects(client.pay(wish), ({ message }) => message.includes('equal payment') === isTwin);
+  }
+});
+
+test('a pending split holds up its wallet if the balance covers only its main payee', async () => {
+  const { ledger, device } = splitWorld();
+  const client = device();
+  Object.assign(ledger, { rests: () => true, funds: 9_500_000n });
+  const { id } = await client.pay(named({ ...order, signer: ann }));
+  ledger.states.set(id, { state: 'pending', pending: { code: 'uncovered', detail: 'no funds' } });
+
+  const asking = client.ensureCanPay({ signer: ann, mint: mint.symbol, amount: '1' });
+  await assert.rejects(asking, { code: core.PARADOX_ERROR__CLIENT__CANNOT_PAY });
+});
+
 test('a lost outbox does not pay a split again', async (t) => {
   const { ledger, device } = splitWorld();
   const pay = () => device(createFileStore(temporaryDirectory(t))).pay({ ...order, signer: ann, reference: 'order' });
@@ -62,7 +102,7 @@ test('a payment whose shares 0.12.0 has ignored does not count as the split', as
 
   const members = Object.entries({ ...order, from: ann.address, signer: ann.address }).sort();
   await store.set({ ...await store.get('order'), wish: `pay ${JSON.stringify(members)}` });
-  await assert.rejects(device(store).pay(wish), { code: core.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT });
+  await assert.rejects(device(store).pay(wish), conflict);
 });
 
 test('nothing with shares is signed before the network has adopted them', async () => {
@@ -147,11 +187,16 @@ test('a wallet is shown only the shares that the signed intents give it, each on
 test("a webhook lists shares apart from payments, and cannot show that a split request is paid", async () => {
   const { ledger, device } = splitWorld();
   const id = core.textId(new Uint8Array());
-  const row = { id, kind: 'pay', direction: 'in', counterparty: ann.address, mint: mint.mint, amount: '10000000', memo: 'order 7' };
-  const intents = [{ ...row, leg: 'share' }, { ...row, kind: 'buy', leg: 'share' }, { ...row, direction: 'out', leg: 'share' }, row];
+  const row = {
+    id, kind: 'pay', direction: 'in', counterparty: ann.address, mint: mint.mint, amount: '10000000', memo: 'order 7',
+  };
+  const share = { ...row, leg: 'share' };
+  const intents = [share, { ...share, kind: 'buy' }, { ...share, direction: 'out' }, row];
   const body = JSON.stringify({ type: 'wallet.settled', data: { wallet: shop.address, height: 3, intents } });
   const signature = createHmac('sha256', 'key').update(`call.${ledger.now}.${body}`).digest('base64');
-  const headers = { 'webhook-id': 'call', 'webhook-timestamp': `${ledger.now}`, 'webhook-signature': `v1,${signature}` };
+  const headers = {
+    'webhook-id': 'call', 'webhook-timestamp': `${ledger.now}`, 'webhook-signature': `v1,${signature}`,
+  };
 
   const { payments, shares } = await device().readWebhook({ secret: `whsec_${btoa('key')}`, headers, body });
   assert.deepEqual([payments.length, shares.map(({ kind }) => kind)], [1, ['pay', 'buy']]);
@@ -176,7 +221,7 @@ test('an ask adds the royalty that is due, and its repeat continues it after tha
     assert.equal(await client.royaltyDue({ ...sword, seller: ann.address }), due);
     assert.equal((await client.ask({ ...wish, amount: 10_000_000n })).id, ask.id);
   }
-  await assert.rejects(client.ask({ ...wish, shares: undefined }), { code: core.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT });
+  await assert.rejects(client.ask({ ...wish, shares: undefined }), conflict);
 });
 
 test('a stored draft of an ask is signed with the royalty that is due by then', async () => {

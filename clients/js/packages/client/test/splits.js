@@ -27,7 +27,9 @@ function rowsOf(ledger, intent, wallet) {
   return [...paid, ...received].map((leg) => ({ ...row, ...leg, amount: `${leg.amount}` }));
 }
 
-/** Returns a ledger, and clients of it. `ledger.royalty` is that of every item, and `ledger.forge` changes histories. */
+/**
+ * Returns a ledger, and clients of it. `ledger.royalty` is that of every item, and `ledger.forge` changes histories.
+ */
 export function splitWorld() {
   const { ledger, device } = standingWorld();
   const handle = ledger.handle.bind(ledger);
@@ -43,7 +45,8 @@ export function splitWorld() {
 
     assert.equal(query.get('v'), '7', path);
     const moves = [...ledger.settled('pay'), ...ledger.settled('buy')];
-    const selects = (row) => ['kind', 'direction', 'memo'].every((name) => (query.get(name) ?? row[name]) === row[name]);
+    const selects = (row) =>
+      ['kind', 'direction', 'memo'].every((name) => (query.get(name) ?? row[name]) === row[name]);
     return json({ history: ledger.forge(moves.flatMap((intent) => rowsOf(ledger, intent, key)).filter(selects)) });
   };
   return { ledger, device: (store, given = fileWith()) => device(store, given) };
@@ -55,7 +58,7 @@ const partsOf = ({ amount, shares, fee }) => [amount, shares?.map((share) => sha
 export const splitScenarios = {};
 
 for (const [outage, fee] of [['before', 30_000n], ['after', 10_000n]]) {
-  splitScenarios[`a split whose answer is lost ${outage} it arrives is paid once across a raised fee`] = async (store) => {
+  splitScenarios[`a split that is cut off ${outage} it arrives is paid once across a raised fee`] = async (store) => {
     const { ledger, device } = splitWorld();
     const wish = { ...order, signer: signerOf(`split ${outage}`), reference: `split ${outage}` };
     ledger.outage = outage;

@@ -71,9 +71,10 @@ test('a changed byte of a split is refused, or gives an intent with just those b
   let seed = Number(process.env.SEED ?? 1);
   const draw = (below) => (seed = (seed * 48_271) % 2_147_483_647) % below;
   const change = (bytes) => bytes.with(draw(bytes.length), draw(128));
+  const textAgain = (bytes) => Buffer.from(intentText(network, parseIntentText(network, `${Buffer.from(bytes)}`)));
   const codecs = [
     [(v) => unhex(v.plain.wire), (bytes) => encodeIntent(decodeIntent(bytes))],
-    [(v) => Buffer.from(v.text), (bytes) => Buffer.from(intentText(network, parseIntentText(network, `${Buffer.from(bytes)}`)))],
+    [(v) => Buffer.from(v.text), textAgain],
   ];
 
   for (let round = 0; round < 1500; round++) {
@@ -101,7 +102,8 @@ const partsIn = (list) => list.map((part) => [part.to, part.percent ?? BigInt(pa
 
 const divisions = {
   payments: (c) => dividePrice(priced, { to, from: payer, mint, amount: BigInt(c.price), shares: partsIn(c.parts) }),
-  asks: (c) => divideSale(priced, { ...sale, amount: BigInt(c.price), shares: partsIn(c.parts), royalty: BigInt(c.royalty) }),
+  asks: (c) =>
+    divideSale(priced, { ...sale, amount: BigInt(c.price), shares: partsIn(c.parts), royalty: BigInt(c.royalty) }),
   prices: (c) => {
     const others = sharesIn(c.old_shares).filter((share) => share.to !== issuer);
     const shares = scaleShares(others, BigInt(c.old_price), BigInt(c.price));

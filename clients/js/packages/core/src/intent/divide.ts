@@ -124,8 +124,8 @@ export function divideSale(
   }
 
   if (parts.has(issuer)) {
-    const detail = "names the item's issuer, whose share must be exactly the royalty. Pay a commission to a second wallet";
-    throw refused('ask_mismatch', 'shares', detail);
+    const cause = "names the item's issuer, whose share must be exactly the royalty";
+    throw refused('ask_mismatch', 'shares', `${cause}. Pay its commission to a second wallet`);
   }
   const royalty = feeAt(parseRoyalty(sale.royalty), price);
   return divide(price, royalty > 0n ? parts.set(parseKey(issuer), royalty) : parts, seller);

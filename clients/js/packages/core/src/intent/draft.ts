@@ -80,13 +80,15 @@ export class Draft implements Fields {
     if (this.have.has('actions') && this.actions?.length === 0) {
       throw malformed('actions', 'is empty; a session may do at least one of buy, cancel, pay');
     }
-    const empty = ([...standingFields, 'shares', 'royalty'] as const).find((field) => this.have.has(field) && !presentFields(this).has(field));
+    const empty = ([...standingFields, 'shares', 'royalty'] as const)
+      .find((field) => this.have.has(field) && !presentFields(this).has(field));
     if (empty !== undefined) {
       throw malformed(empty, 'is empty or zero; leave it out');
     }
     checkShape(this);
     if (this.v !== undefined && this.v !== versionOf(this)) {
-      throw malformed('v', 'must be 4 or 5 in a session with ends, 6 or 7 with shares or a royalty, and otherwise 1 or 3');
+      const rule = 'must be 4 or 5 in a session with ends, 6 or 7 with shares or a royalty, and otherwise 1 or 3';
+      throw malformed('v', rule);
     }
     if (this.late !== undefined) {
       throw this.late;

@@ -76,7 +76,9 @@ function shareLines({ shares = [], item }: Fields, mint: Mint): string[] {
     `${to === issuerOf(item) ? 'royalty' : 'share'}: ${formatAmount(amount, mint)} to ${to}`);
 }
 
-function valueOf(network: Network, i: Fields, field: Exclude<(typeof textFields)[number], 'shares'>, mint?: Mint, unit?: Mint): string {
+function valueOf(
+  network: Network, i: Fields, field: Exclude<(typeof textFields)[number], 'shares'>, mint?: Mint, unit?: Mint,
+): string {
   switch (field) {
     case 'network':
       return `${network.name} ${i.network}`;
