@@ -4577,8 +4577,8 @@ function divideSale(network, sale) {
     return divide(price, parts, seller);
   }
   if (parts.has(issuer)) {
-    const detail = "names the item's issuer, whose share must be exactly the royalty. Pay a commission to a second wallet";
-    throw refused("ask_mismatch", "shares", detail);
+    const cause = "names the item's issuer, whose share must be exactly the royalty";
+    throw refused("ask_mismatch", "shares", `${cause}. Pay its commission to a second wallet`);
   }
   const royalty = feeAt(parseRoyalty(sale.royalty), price);
   return divide(price, royalty > 0n ? parts.set(parseKey(issuer), royalty) : parts, seller);
@@ -4798,7 +4798,8 @@ var Draft = class {
     }
     checkShape(this);
     if (this.v !== void 0 && this.v !== versionOf(this)) {
-      throw malformed("v", "must be 4 or 5 in a session with ends, 6 or 7 with shares or a royalty, and otherwise 1 or 3");
+      const rule = "must be 4 or 5 in a session with ends, 6 or 7 with shares or a royalty, and otherwise 1 or 3";
+      throw malformed("v", rule);
     }
     if (this.late !== void 0) {
       throw this.late;
@@ -7670,7 +7671,19 @@ var maxTries = 8;
 var maxLinkLength = 4096;
 var maxInteger2 = 2n ** 63n - 1n;
 var maxTime2 = 253402300799n;
-var termNames = ["seller", "item", "mint", "least", "step", "royalty", "opened", "ends", "expires", "nonce", "tries"];
+var termNames = [
+  "seller",
+  "item",
+  "mint",
+  "least",
+  "step",
+  "royalty",
+  "opened",
+  "ends",
+  "expires",
+  "nonce",
+  "tries"
+];
 var namesIn = (terms) => termNames.filter((name) => terms[name] !== void 0);
 var bidError = (detail) => new ParadoxError(PARADOX_ERROR__CLIENT__BID, { detail });
 function demand(holds2, detail) {
@@ -7712,8 +7725,8 @@ function askOf(network, t, { bidder, amount, placed }, attempt) {
     item: t.item,
     mint: t.mint,
     amount,
-    royalty: t.royalty,
     nonce: t.nonce + BigInt(attempt),
+    royalty: t.royalty,
     created: t.opened,
     lifetime: Number(t.expires - t.opened),
     memo: `${memoPrefix}${placed} ${termsId(network, t).slice(-32)}`
@@ -9535,7 +9548,7 @@ var Vault = class {
 
 // packages/client/dist/royalties.js
 async function demandShares({ settings, nodes, signal }, field2) {
-  const hasAdopted = (a) => a.objects("amendments").some((amendment) => amendment.has("version") && amendment.number("version") >= sharesVersion);
+  const hasAdopted = (a) => a.objects("amendments").some((change) => change.has("version") && change.number("version") >= sharesVersion);
   if (settings.file.version < sharesVersion && !await nodes.ask({ path: "/api/network", signal }, hasAdopted)) {
     throw wrongArgument(field2, `the network has no shares or royalties yet, so nothing is signed. ${amendAdvice}`);
   }
@@ -9560,7 +9573,8 @@ async function royaltyDue(asker, { seller, item, mint }) {
     return 0n;
   }
   const { nodes, signal, witness = "" } = asker;
-  const rate = await nodes.ask({ path: `/api/items/${item}?limit=1`, only: witness, signal, accept: [404] }, readRoyalty);
+  const question = { path: `/api/items/${item}?limit=1`, only: witness, signal, accept: [404] };
+  const rate = await nodes.ask(question, readRoyalty);
   return rate > 0n && (await payableMints(asker, issuer)).includes(mint) ? rate : 0n;
 }
 function readRoyalty(item) {
@@ -11336,7 +11350,8 @@ function conflictError(network, reference, id, earlier, state, isOfOtherKey = fa
   const { decimals, symbol } = mintOf(network, mint);
   const parts = [{ to, amount }, ...shares2 ?? []].map((p) => `${formatDecimal(p.amount, decimals)} ${symbol} to ${p.to}`);
   const detail = `a payment of ${parts.join(" and ")}, which ${end}`;
-  return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, ...shares2 && { shares: shares2 }, detail });
+  const payment = { to, mint, amount, ...shares2 && { shares: shares2 } };
+  return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, ...payment, detail });
 }
 
 // packages/client/dist/sender.js
@@ -12137,7 +12152,10 @@ function describe(kind, from, signer, nonce, rest) {
   const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
   return `${kind} ${JSON.stringify(members, (_, v) => typeof v === "bigint" ? { bigint: `${v}` } : v)}`;
 }
-var splitMark = (kind, { shares: shares2, royalty }) => (kind === "issue" ? royalty : shares2) !== void 0 && ["pay", "ask", "issue"].includes(kind) ? { "": "split" } : {};
+function splitMark(kind, { shares: shares2, royalty }) {
+  const members = { pay: shares2, ask: shares2, issue: royalty };
+  return members[kind] === void 0 ? {} : { "": "split" };
+}
 function identify(kind, wish, given, isDerived) {
   const { renew = false, memo } = given;
   const reference = referenceIn(given);
@@ -13394,12 +13412,12 @@ async function submit(r, paid, memo, amount, { signer, signal }) {
     throw error;
   }
 }
-async function keptRefund({ settings, nodes }, memo, { from, amount, signal }) {
-  const ofShare = from === void 0 ? void 0 : await settings.store.get(shareReference(memo, from));
+async function keptRefund({ settings, nodes }, memo, { signer, from, amount, signal }) {
+  const ofShare = await settings.store.get(shareReference(memo, from ?? signer.address));
   const { reference = memo, receipt } = ofShare ?? await settings.store.get(memo) ?? {};
   const id = receipt?.id;
   const status = id && await fetchOffer(settings, nodes, id, signal);
-  if (status?.state !== "settled" || status.intent?.kind !== "pay" || status.intent.from !== (from ?? status.intent.from)) {
+  if (status?.state !== "settled" || status.intent?.kind !== "pay" || from && from !== status.intent.from) {
     return void 0;
   }
   const { node, state, intent: signed } = status;
@@ -13408,13 +13426,21 @@ async function keptRefund({ settings, nodes }, memo, { from, amount, signal }) {
   }
   return { id: status.id, node, state, signed, reference, resumed: true };
 }
+async function refundingWallet(nodes, payment, { signer, signal }) {
+  if (shareOf(payment, signer.address) === 0n) {
+    return payment.to;
+  }
+  const sessions = await fetchSessions(nodes, payment.to, signal);
+  return sessions.some(({ key }) => key === signer.address) ? payment.to : signer.address;
+}
 async function otherPayees({ settings, nodes }, paid, signal) {
   const wallets = [paid.intent, ...paid.intent.shares ?? []].map(({ to }) => to).filter((to) => to !== paid.wallet);
+  const ends2 = anySignal(signal, timeoutSignal(settings.answerTimeout));
   return Promise.all(wallets.map(async (wallet2) => {
     const other = paidTo(paid, wallet2);
     let holds2 = other.part;
     try {
-      for await (const { signed } of findRefunds(settings, nodes, other, signal)) {
+      for await (const { signed } of findRefunds(settings, nodes, other, ends2)) {
         holds2 -= signed.amount < holds2 ? signed.amount : holds2;
       }
       return { wallet: wallet2, part: other.part, holds: holds2 };
@@ -13439,16 +13465,15 @@ async function refund(r, payment, options) {
   if (status.state !== "settled" || intent?.kind !== "pay") {
     throw refusal(id, status.state === "settled" ? "it is not a payment" : `it is ${status.state}, not settled`);
   }
-  if (options.from === void 0 && shareOf(intent, options.signer.address) > 0n) {
-    throw wrongArgument("from", "the signer has a share of the payment, so from must name the wallet that refunds");
-  }
-  const paid = paidTo({ id, from: intent.from, intent, accepted: status.accepted }, options.from);
+  const wallet2 = options.from ?? await refundingWallet(nodes, intent, options);
+  const paid = paidTo({ id, from: intent.from, intent, accepted: status.accepted }, wallet2);
   const amount = options.amount === void 0 ? paid.part : parseAmount(options.amount, mintOf(settings.network, intent.mint));
   if (amount > paid.part) {
     throw refusal(id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, paid.part)} that it paid${intent.shares ? " this payee" : ""}`);
   }
   const inTurn = () => submit({ ...r, began: settings.clock.now() }, paid, memo, amount, options);
-  const made = await r.lock.run(id, () => settings.turns.guard.run(`refunds ${id}`, inTurn, options.signal), options.signal);
+  const guarded2 = () => settings.turns.guard.run(`refunds ${id}`, inTurn, options.signal);
+  const made = await r.lock.run(id, guarded2, options.signal);
   return intent.shares ? { ...made, others: await otherPayees(r, paid, options.signal) } : made;
 }
 
@@ -14530,7 +14555,8 @@ function createParadoxClient(config) {
     requestPayment: ({ page = walletPage(settings), ...input }) => {
       const request = checkRequest(network, input);
       if (request.shares !== void 0 && file.version < sharesVersion) {
-        throw invalid3(`the network file has no shares. ${amendAdvice}. Then get the new file with \`paradox network update\``);
+        const update = "Then get the new file with `paradox network update`";
+        throw invalid3(`the network file has no shares yet. ${amendAdvice}. ${update}`);
       }
       return { ...request, link: formatRequestLink(network, page, request), paid: (options) => waitForPayment(settings, nodes, request, options) };
     },

@@ -48,16 +48,16 @@ test("a stranger's share for the shop's session key does not change whose part t
   assert.deepEqual([signed.from, signed.amount], [shop.address, 9_000_000n]);
 });
 
-test('the repeat of an unanswered split sends the stored signature, since its fee is right', async () => {
+test('a split whose fee is right is not signed again because a node refuses that fee', async () => {
   const { ledger, device } = splitWorld();
   const client = device();
   const wish = named({ ...order, signer: ann });
-  ledger.outage = 'before';
-  const { context } = await client.pay(wish).catch((error) => error);
+  const signatures = new Set();
+  ledger.admit = ({ sig }) => signatures.add(sig) && { code: 'fee_raised' };
 
-  ledger.outage = undefined;
-  ledger.clock.time += 5000;
-  assert.equal((await client.pay(wish)).id, context.id);
+  await assert.rejects(client.pay(wish), /fee_raised/);
+  await assert.rejects(client.pay(wish), /fee_raised/);
+  assert.equal(signatures.size, 1);
 });
 
 test("another device's payment with the same nonce is a twin only if it has the same shares", async () => {
