@@ -34,8 +34,8 @@ You can repeat the command, also from another home: it reports an earlier refund
 without any, and makes no other. All refunds of a payment together are at most its amount. The command signs nothing if
 the node lacks heights that may have an earlier refund. A refund that has expired unpaid is signed anew.
 
-If the payment had shares, each payee refunds only its own part, with its own key or with --from. The command names the
-other payees and what they have received.`
+If the payment had shares, each payee refunds only its own part, with its own key or with --from. The command says what
+the other payees still hold.`
 }
 
 func (r refundCmd) Run(ctx context.Context, a *app) error {
@@ -69,6 +69,8 @@ func (r refundCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
+
+	r.noteOtherPayees(ctx, k, id, &paid.Intent)
 
 	if err := k.checkStays(i); err != nil {
 		return err
@@ -112,16 +114,35 @@ func (r refundCmd) draft(k *intentSubmitter, paid *intent.Signed) (_ *intent.Int
 	k.a.note("The payment was %s from %s, signed %s.\n\n",
 		formatAmount(paid.Total(), m), book.Label(&paid.From), formatMoment(paid.Created))
 
-	for _, p := range payeesOf(&paid.Intent) {
-		if p.To != k.frame.From {
-			k.a.note("%s has received %s of it, which only that wallet can refund.\n\n",
-				book.Label(&p.To), formatAmount(p.Amount, m))
-		}
-	}
-
 	units := strings.TrimSuffix(formatAmount(base, m), " "+m.Symbol)
 
 	return k.frame.Pay(k.net, units, m.Mint.String(), paid.From.String())
+}
+
+// noteOtherPayees says what each of the other payees of a payment with shares still holds of it.
+func (r refundCmd) noteOtherPayees(ctx context.Context, k *intentSubmitter, id intent.ID, paid *intent.Intent) {
+	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
+	defer cancel()
+
+	book, _ := addressbook.Read(k.config.Home) // Without contacts, the keys are still shown.
+	m := mintOf(k.net.Mints, paid.Mint)
+
+	for _, p := range payeesOf(paid) {
+		if p.To == k.frame.From {
+			continue
+		}
+
+		who, part := book.Label(&p.To), formatAmount(p.Amount, m)
+
+		switch held, err := k.node.Unrefunded(ctx, k.file, id, p.To); {
+		case err != nil: // This wallet's refund does not depend on it.
+			k.a.note("%s has received %s of it, which only that wallet can refund.\n\n", who, part)
+		case held == 0:
+			k.a.note("%s has refunded its part of %s.\n\n", who, part)
+		default:
+			k.a.note("%s still holds %s of it, which only that wallet can refund.\n\n", who, formatAmount(held, m))
+		}
+	}
 }
 
 // fetchPayment returns an intent if it is a payment with a part for the wallet that the command signs for.

@@ -242,6 +242,12 @@ type scenarioPayment struct {
 	Memo      string  `json:"memo,omitempty"`
 	Reference *string `json:"reference,omitempty"`
 
+	// Share is the platform's part. The trial replaces it by Shares, which is what the drivers' calls take.
+	Share  string            `json:"share,omitempty"`
+	Shares map[string]string `json:"shares,omitempty"`
+	// Wallet is the wallet that refunds its share. The trial sets it.
+	Wallet *intent.Key `json:"wallet,omitempty"`
+
 	Refund bool       `json:"refund,omitempty"`
 	Order  *intent.ID `json:"order,omitempty"` // of a refund; the trial sets it
 	// Lifetime is in seconds. With Refund, the payment stands for an earlier call that has signed the refund.
@@ -256,7 +262,9 @@ type scenario struct {
 	Only     []string
 	Used     []uint64
 	Order    int
+	AsShare  bool `json:"as_share"`
 	Received uint64
+	Shared   uint64
 	Steps    []struct {
 		Fault     string
 		Elsewhere bool
@@ -307,6 +315,10 @@ func TestOneCallIsOnePayment(t *testing.T) {
 			trials = append(trials, r)
 			rows = append(rows, fmt.Sprintf("%s,7,payer %d", publicOf(r.key), len(trials)),
 				fmt.Sprintf("%s,%d,payee %d", r.payee, 1+s.Order, len(trials)))
+
+			if s.Shared > 0 {
+				rows = append(rows, fmt.Sprintf("%s,1,platform %d", r.platform(), len(trials)))
+			}
 		}
 	}
 
@@ -355,6 +367,8 @@ func (r *trial) run() {
 			} else if p.Refund {
 				p.Order = order
 			}
+
+			r.addShares(&step.Pay[i])
 		}
 
 		if step.Fund > 0 {
@@ -392,6 +406,22 @@ func (r *trial) run() {
 	r.awaitQuiet(publicOf(r.key))
 	if got := r.balance(r.payee) - before; got != r.Received*1e6 {
 		r.t.Errorf("%s: the payee got %d base units, want %d TUSD", r.name, got, r.Received)
+	}
+	if r.Shared > 0 && r.balance(r.platform()) != (1+r.Shared)*1e6 { // Its entry was opened with 1.
+		r.t.Errorf("%s: the platform has %d base units, want %d TUSD", r.name, r.balance(r.platform()), 1+r.Shared)
+	}
+}
+
+func (r *trial) platform() intent.Key { return publicOf(keyOfName("platform of " + r.name)) }
+
+// addShares puts the trial's wallets into a payment with a share, or into the refund of one.
+func (r *trial) addShares(p *scenarioPayment) {
+	if p.Share != "" {
+		p.Shares, p.Share = map[string]string{r.platform().String(): p.Share}, ""
+	}
+
+	if p.Refund && r.AsShare {
+		p.Wallet = new(publicOf(r.key))
 	}
 }
 
@@ -432,8 +462,14 @@ func (r *trial) order() *intent.ID {
 	net, amount := r.file.Intents(), strconv.Itoa(r.Order)
 	request, _ := client.NewRequest(net, publicOf(r.key), amount, "TUSD", "order") // these are valid
 	request.Since = time.Now().Add(time.Minute)
-	b := draft.Builder{From: r.payee, Signer: r.payee, Nonce: 1, Now: time.Now(), Memo: request.Reference}
-	i, _ := b.Pay(net, amount, "TUSD", request.To.String())
+	b := draft.Builder{From: r.payee, Signer: r.payee, Nonce: 1, Now: time.Now()}
+
+	if r.AsShare { // The treasury is the payee, and gets half a unit.
+		request.To, request.Amount = r.treasury, request.Amount+5e5
+		request.SetShares(net, draft.Part{To: publicOf(r.key), Size: amount})
+	}
+
+	i, _ := request.Payment(net, b)
 	signed, _ := intent.Sign(keyOfName("payee of "+r.name), net, *i)
 
 	_, err := r.node.Submit(ctx, []*intent.Signed{signed})
@@ -503,6 +539,9 @@ func (r *trial) goClient(c *client.Client, box *client.Outbox, p scenarioPayment
 		b := draft.Builder{From: wallet, Signer: wallet, Nonce: nonce, Now: time.Now(), Memo: p.Memo}
 		b.Lifetime = time.Duration(p.Lifetime) * time.Second
 		i, err := b.Pay(net, strconv.Itoa(p.Amount), "TUSD", r.payee.String())
+		if err == nil && p.Shares != nil {
+			i, err = draft.WithShares(net, i, draft.Part{To: r.platform(), Size: p.Shares[r.platform().String()]})
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -543,6 +582,10 @@ func (r *trial) cli(node string, to intent.Key, p scenarioPayment, more ...strin
 		"intent", "pay", strconv.Itoa(p.Amount), "TUSD", to.String(), "--memo=" + p.Memo, "--reference=" + p.reference(),
 		"--key", filepath.Join(r.own, "key.json"), "--wait=settled", "--yes",
 	}
+	for wallet, size := range p.Shares {
+		args = append(args, "--share", wallet+"="+size)
+	}
+
 	out, err := r.command(slices.Concat(args, nodeArgs(node), more)...).CombinedOutput()
 
 	switch said := string(out); {

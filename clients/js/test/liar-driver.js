@@ -8,7 +8,7 @@ import { PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED } from '
 
 import { openStore } from './driver-store.js';
 
-const { wish, home, nodes, to, amount, reference, id, lot, bids, renew, seconds } = JSON.parse(process.argv[2]);
+const { wish, home, nodes, to, amount, shares, reference, id, lot, bids, renew, seconds } = JSON.parse(process.argv[2]);
 const network = await readNetworkFile(join(home, 'network.json'));
 const signer = await readKeypairFile(join(home, 'wallet.json'));
 const gossip = nodes ? undefined : await connectPeers();
@@ -18,7 +18,7 @@ const client = createParadoxClient({ nodes, ...gossip?.transport, network, store
 const limit = new AbortController();
 const timer = setTimeout(() => limit.abort(), seconds * 1000);
 const { signal } = limit;
-const payment = { signer, to, mint: 'TUSD', amount, reference, ...(renew && { renew }) };
+const payment = { signer, to, mint: 'TUSD', amount, shares, reference, ...(renew && { renew }) };
 
 async function connectPeers () {
   const { connectGossip } = await import('@phantom-paradox/gossip/node');

@@ -26,10 +26,10 @@ async function connectPeers () {
   return connectGossip({ network: await readNetworkFile(node), dialTimeout: bound });
 }
 
-async function pay ({ amount, order, ...rest }) {
+async function pay ({ amount, order, wallet, ...rest }) {
   try {
     const { id } = await (order
-      ? client.refund(order, { signer, amount: amount ? `${amount}` : undefined, reference: rest.reference })
+      ? client.refund(order, { signer, from: wallet, amount: amount ? `${amount}` : undefined, reference: rest.reference })
       : client.pay({ signer, to, mint: 'TUSD', amount: `${amount}`, ...rest }));
     await client.waitFor(id, 'settled', { signal: AbortSignal.timeout(bound) });
     return 'paid';

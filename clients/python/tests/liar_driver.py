@@ -74,7 +74,8 @@ def main() -> None:
         case "buy":
             wait(client.submit(client.buy(key, call["id"]))[0])
         case _:
-            wait(client.send(key, call["to"], "TUSD", call["amount"], reference=call.get("reference")).id)
+            reference, shares = call.get("reference"), call.get("shares")
+            wait(client.send(key, call["to"], "TUSD", call["amount"], reference=reference, shares=shares).id)
 
 
 try:

@@ -20,7 +20,8 @@ def pay(payment):
     try:
         if "order" in payment:
             part = str(amount) if amount else None
-            sent = client.refund(signer, payment["order"], part, reference=payment.get("reference"))
+            reference, wallet = payment.get("reference"), payment.get("wallet")
+            sent = client.refund(signer, payment["order"], part, reference=reference, wallet=wallet)
         else:
             sent = client.send(signer, payee, "TUSD", str(amount), **payment)
     except paradox.NodeError as error:

@@ -25,6 +25,8 @@ class Webhooks(unittest.TestCase):
             with self.subTest(call["why"]):
                 event = read(call)
                 self.assertEqual((event.type, event.payments), (call["type"], (WANT,) * call["payments"]))
+                shares = [(share.to, share.base_units) for share in event.shares]
+                self.assertEqual(shares, [(WANT.to, WANT.base_units)] * call.get("shares", 0))
                 self.assertEqual(event.unreadable, (WANT.id,) * call.get("unreadable", 0))
         for call in CALLS["invalid"]:
             with self.subTest(call["why"]):

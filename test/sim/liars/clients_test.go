@@ -31,6 +31,9 @@ type call struct {
 	Renew     bool     `json:"renew,omitempty"`
 	PayAgain  bool     `json:"-"`
 	Seconds   int      `json:"seconds"`
+
+	// Shares has the parts of a payment's other payees.
+	Shares map[string]string `json:"shares,omitempty"`
 }
 
 // An outcome is what the program learns from a call.
@@ -93,6 +96,10 @@ func (s *story) command(c call) outcome {
 
 	success := paid
 	args := []string{"pay", c.Amount, "TUSD", c.To, "--reference=" + c.Reference, "--wait=settled"}
+
+	for wallet, size := range c.Shares {
+		args = append(args, "--share="+wallet+"="+size)
+	}
 
 	if c.Renew {
 		args = append(args, "--renew")
@@ -213,7 +220,14 @@ func (s *story) sendWithGo(ctx context.Context, box *client.Outbox, c call) clie
 
 		return box.Owner(s.file, sign).Send(ctx, *unnamed)
 	default:
-		pay := func(nonce uint64) (*intent.Intent, error) { return builder(nonce).Pay(s.net, c.Amount, "TUSD", c.To) }
+		pay := func(nonce uint64) (*intent.Intent, error) {
+			i, err := builder(nonce).Pay(s.net, c.Amount, "TUSD", c.To)
+			if err != nil || c.Shares == nil {
+				return i, err
+			}
+
+			return draft.WithShares(s.net, i, draft.Part{To: s.file.FeeOwner, Size: c.Shares[s.file.FeeOwner.String()]})
+		}
 		wish := client.Wish{Reference: c.Reference, Wallet: s.address, Signer: s.address, Draft: pay, Sign: sign}
 
 		return box.SubmitAll(ctx, s.net, []client.Wish{wish})[0]

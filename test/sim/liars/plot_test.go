@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strings"
 )
 
@@ -19,6 +20,8 @@ type plot struct {
 	isAlone    bool // isAlone means that the liar is the wallet's only node.
 	isHasty    bool // isHasty means that the user's first repeat does not wait for the network.
 	sellsEarly bool // sellsEarly means that open asks are bought between the calls, and not only after them.
+	// hasShare means that a payment gives a tenth to another wallet.
+	hasShare bool
 	// missesAnswer means that the user repeats a new price although its first call has succeeded.
 	missesAnswer bool
 
@@ -72,6 +75,8 @@ func drawPlot(seed uint64, client string) plot {
 		hasWindow: oneIn(r, 2), overPeers: oneIn(r, 2) && client != "python", isAlone: oneIn(r, 2), isHasty: oneIn(r, 2),
 		lies: drawLies(r), sellsEarly: oneIn(r, 3),
 	}
+
+	p.hasShare = oneIn(r, 2) && slices.Contains([]string{"reference", "charge", "pay"}, p.wish)
 
 	if p.wish == "lot" {
 		p.isAlone = false

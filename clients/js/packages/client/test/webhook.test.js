@@ -12,11 +12,12 @@ const { readWebhook } = createParadoxClient({ nodes: ['http://one.test'], networ
 
 test('webhook calls are read as every client reads them', async () => {
   const { base_units: base, ...rest } = payment;
-  for (const { why, headers, body, type, payments, unreadable } of valid) {
+  for (const { why, headers, body, type, payments, shares = 0, unreadable } of valid) {
     for (const call of [{ headers, body }, { headers: new Headers(headers), body: Buffer.from(body) }]) {
       const event = await readWebhook({ secret, ...call });
       const got = event.payments.map(({ id, from, to, mint, amount, memo }) => ({ id, from, to, mint, amount, memo }));
       assert.deepEqual([event.type, got], [type, Array(payments).fill({ ...rest, amount: BigInt(base) })], why);
+      assert.deepEqual(event.shares.map(({ to, amount }) => [to, amount]), Array(shares).fill([rest.to, BigInt(base)]), why);
       assert.deepEqual(event.unreadable, unreadable && [payment.id], why);
     }
   }
