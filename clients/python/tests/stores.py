@@ -31,6 +31,8 @@ class WithAStore(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.old = load_release(LAST_RELEASE, cls.enterClassContext(tempfile.TemporaryDirectory()))
+        if POOLER:  # The module stays loaded for later classes, and its directory does not.
+            importlib.import_module(f"{cls.old.__name__}.postgres")
 
     def setUp(self) -> None:
         self.directory = self.enterContext(tempfile.TemporaryDirectory())

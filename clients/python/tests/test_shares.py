@@ -188,7 +188,8 @@ class Paying(WithSplits):
         client = self.start()
         plain = client.pay(WALLET, PLAYER.address, "USDC", "9", reference=1)
         more = {"shares": [{"to": PLATFORM.address, "amount": 1_000_000}], "fee": 10_000}
-        client.submit(client.sign(WALLET, plain | more, reference=2))
+        for _ in range(2):
+            client.submit(client.sign(WALLET, plain | more, reference=2))
         self.want_one_split()
 
 
