@@ -136,7 +136,7 @@ func (r *Round) MoveCredits() {
 	}
 
 	for _, d := range r.Rows() {
-		before := paid.Sum(d.Verdict.Earlier)
+		before := paid.SumOfPrices(d.Verdict.Earlier)
 
 		excess := min(d.Credited, before-min(before, d.whole.listed-d.whole.credited))
 		if excess == 0 {

@@ -139,6 +139,9 @@ func (d *Debt) decide() {
 			"list only what is still owed, under a new reference", cause.State, cause.ID, cause.Amount)
 	case paid.OtherMint:
 		d.conflict = "it was paid in another mint; list only what is still owed, under a new reference"
+	case paid.MayBeInPart:
+		d.conflict = "a payment with shares was for it, but has not settled or does not cover it; " +
+			"list only what is still owed, and pass --pay-again for that"
 	case paid.NoAmount:
 		d.conflict = "no record shows how much of it is paid; pass --earlier, or list only what is still owed"
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/sheets/payout"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A memoryNode admits, selects and executes payments with the real ledger, and settles each height at once. It
@@ -42,6 +43,8 @@ type memoryNode struct {
 	pruned uint64
 	// losesFirstAnswers makes each submission arrive twice, as when a client retries it.
 	losesFirstAnswers bool
+	// hidesShares leaves the rows of shares out of its histories.
+	hidesShares bool
 }
 
 type admitted struct {
@@ -264,12 +267,12 @@ func (n *memoryNode) history(wallet intent.Key, r *http.Request) (page client.Hi
 		}
 		kind := cmp.Or(intent.Kind(r.FormValue("kind")), s.Kind)
 
-		switch with := r.FormValue("with"); {
-		case s.From != wallet, n.isPruned(a), kind != s.Kind, with != "" && with != s.To.String():
+		switch {
+		case s.From != wallet, n.isPruned(a), kind != s.Kind, cmp.Or(r.FormValue("memo"), s.Memo) != s.Memo:
 		case a.state == client.Settled:
-			page.History = append(page.History, x)
+			page.History = append(page.History, n.rowsOf(x, s.Shares, r.FormValue("with"))...)
 		case a.state == client.Pending:
-			page.Unsettled = append(page.Unsettled, x)
+			page.Unsettled = append(page.Unsettled, n.rowsOf(x, s.Shares, r.FormValue("with"))...)
 		}
 	}
 
@@ -285,6 +288,20 @@ func (n *memoryNode) history(wallet intent.Key, r *http.Request) (page client.Hi
 	page.History = page.History[from:to]
 
 	return page
+}
+
+// rowsOf returns the row of a payment and those of its shares, or only that of one payee.
+func (n *memoryNode) rowsOf(x client.Happening, shares []intent.Share, with string) []client.Happening {
+	rows := []client.Happening{x}
+
+	for _, s := range shares {
+		x.Leg, x.Counterparty, x.Amount = wire.ShareLeg, &s.To, &s.Amount
+		rows = append(rows, x)
+	}
+
+	return slices.DeleteFunc(rows, func(row client.Happening) bool {
+		return (with != "" && with != row.Counterparty.String()) || (n.hidesShares && row.Leg != "")
+	})
 }
 
 // answer returns the body for a request, or nil if the node does not know what it names.

@@ -64,7 +64,7 @@ func (r *Round) sharedPayments() (problems []string) {
 		for _, p := range d.Payments() {
 			if other := first[p.ID]; other == nil {
 				first[p.ID] = d
-			} else if d.Invoice != "" && other.Invoice == d.Invoice {
+			} else if d.Invoice != "" && other.Invoice == d.Invoice && other.Creditor == d.Creditor {
 				problems = append(problems, fmt.Sprintf("%s would both count the payment of %s for %s; pass --pay-again "+
 					"with the number of each invoice that it has not paid",
 					places(other, d), r.Format(p.Amount, p.Mint), userfile.Quote(d.Invoice)))

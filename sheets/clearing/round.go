@@ -129,8 +129,15 @@ func (d *Debt) Payments() []paid.Payment {
 
 // PaidBy reports whether a valid intent is one of the debt's payments, as the node has listed it.
 func (d *Debt) PaidBy(p paid.Payment, i *intent.Intent) bool {
-	return i.Kind == intent.Pay && i.From == d.Debtor && *i.To == d.Creditor && *i.Mint == d.Mint &&
-		i.Amount == p.Amount && i.Memo == p.Memo
+	if i.Kind != intent.Pay || i.From != d.Debtor || *i.Mint != d.Mint || i.Memo != p.Memo {
+		return false
+	}
+
+	if *i.To == d.Creditor {
+		return i.Amount == p.Amount
+	}
+
+	return p.Amount > 0 && i.ShareOf(d.Creditor) == p.Amount
 }
 
 // A Round is a list of debts.

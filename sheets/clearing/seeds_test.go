@@ -1,6 +1,7 @@
 package clearing
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"fmt"
@@ -54,6 +55,7 @@ func TestSeeds(t *testing.T) {
 type bill struct {
 	truebooks.Item
 
+	creditor intent.Key
 	// received is what the creditor has got, and covered what the latest plan has set against it of credit notes.
 	received, covered int
 	// expected is what the creditor will have got once the latest plan is paid.
@@ -145,7 +147,7 @@ func pick[T any](e *economy, choices ...T) T { return choices[e.random.IntN(len(
 func (e *economy) run() {
 	for range stepsPerSeed {
 		act := pick(e, e.buy, e.buy, e.buy, e.book, e.book, e.book, e.clear, e.clear, e.payDirectly, e.payAgain,
-			e.trySinglePayment, e.deposit, e.prune)
+			e.trySinglePayment, e.deposit, e.prune, e.payBySplit)
 		act(pick(e, e.firms...))
 
 		time.Sleep(pick(e, time.Second, time.Second, time.Minute, 10*time.Minute)) // The time is virtual.
@@ -196,7 +198,7 @@ func (e *economy) enterPayments() {
 
 		b := e.bills[a.Signed.Memo]
 
-		b.received += int(a.Signed.Amount / unit)
+		b.received += int(cmp.Or(a.Signed.ShareOf(b.creditor), a.Signed.Total()) / unit)
 		if b.received+b.Credited > b.Total {
 			e.t.Fatalf("got %+v after %q, want no invoice overpaid", *b, a.Signed.Memo)
 		}
@@ -206,6 +208,7 @@ func (e *economy) enterPayments() {
 // newInvoice draws one. Amounts are few and small, so that unrelated payments often look alike.
 func (e *economy) newInvoice(f *firm) *bill {
 	b := &bill{Item: truebooks.Item{Number: fmt.Sprint("F-", 1001+len(e.bills)), Total: pick(e, 4, 6, 8, 10)}}
+	b.creditor = f.supplier
 	f.invoices = append(f.invoices, b)
 	e.bills[b.Number] = b
 
@@ -340,6 +343,7 @@ func (e *economy) plan(funds Funds) bool {
 	must(r.Follow(e.t.Context(), func(wallet intent.Key, _ *paymenthistory.Rounds) paymenthistory.Sources {
 		return e.sources(home, wallet, func(*http.Request) {})
 	}, paymenthistory.NewRounds(home, e.node.net)))
+	answerSplits(r)
 	r.MoveCredits()
 
 	if stops(r) {
@@ -443,6 +447,47 @@ func (e *economy) payNamesake(f *firm) {
 	n.settle()
 }
 
+// payBySplit pays a new invoice from another program. Either a commission comes out of its price, or it is a share of a
+// larger payment. The firm's sheet has the invoice too, so a payout can be asked to pay it again.
+func (e *economy) payBySplit(f *firm) {
+	b := e.newInvoice(f)
+	f.sheet = fmt.Sprintf("to,amount,reference\n%s,%d,%s", f.supplier, b.Total, b.Number)
+
+	if pick(e, true, false) {
+		e.split(f, b.Number, f.supplier, b.Total-1, e.outsider(f), 1)
+	} else {
+		e.split(f, b.Number, e.outsider(f), pick(e, 1, b.Total), f.supplier, b.Total)
+	}
+}
+
+// outsider returns the firm that is neither a given one nor its supplier.
+func (e *economy) outsider(f *firm) intent.Key {
+	return e.firms[(slices.Index(e.firms, f)+2)%len(e.firms)].address
+}
+
+// split deposits and sends a payment with one share, of which no home knows. Its amounts are in tokens.
+func (e *economy) split(f *firm, memo string, to intent.Key, amount int, other intent.Key, share int) {
+	n := e.node
+	builder := draft.Builder{From: f.address, Signer: f.address, Nonce: n.nonce(f.address).Next, Now: time.Now()}
+	payment := must(builder.Pay(n.net, fmt.Sprint(amount+share), n.net.Mints[0].Symbol, to.String()))
+	payment.Memo = memo
+	payment.Amount = uint64(amount) * unit
+	payment.Shares = []intent.Share{{To: other, Amount: uint64(share) * unit}}
+
+	n.deposit(f.address, payment.Total()+payment.Fee)
+	n.submit(consensustest.Sign(e.t, n.net, f.key, *payment))
+	n.settle()
+}
+
+// answerSplits answers a plan's questions about payments with shares, each of which was for the invoice in its memo.
+func answerSplits(r *Round) {
+	for _, q := range r.Questions() {
+		if cause := q.Decision.Cause; cause.IsSplit() && cause.Memo == q.Name() {
+			q.Answer(paid.SameDebt)
+		}
+	}
+}
+
 // payAgain runs the newest sheet once more, perhaps in a home that knows nothing.
 func (e *economy) payAgain(f *firm) {
 	e.pay(e.t.Context(), f, pick(e, e.homes[0], e.homes[1], e.t.TempDir()), func(*http.Request) {})
@@ -527,9 +572,27 @@ func (e *economy) trySinglePayment(f *firm) {
 	}
 }
 
+// wantSplitFound checks that pay --reference would not sign an invoice that a payment with shares has paid.
+func (e *economy) wantSplitFound(f *firm, home string, b *bill) {
+	whole := paid.Transfer{To: f.supplier, Mint: e.node.net.Mints[0].Mint, Amount: uint64(b.Total) * unit}
+	d := paid.Debt{Transfer: whole, Reference: "private", Memo: b.Number, Invoice: "private"}
+
+	known := must(e.sources(home, f.address, func(*http.Request) {}).ReadFor(e.t.Context(), d))
+	got := paid.Decide(must(known.JudgeOne(e.t.Context(), d)), paid.Situation{Command: paid.SinglePayment})
+
+	if got.Cause == nil || !got.Cause.IsSplit() {
+		e.t.Fatalf("got %+v for %+v, want a doubt about its payment with shares", got, *b)
+	}
+}
+
 func (e *economy) wantSinglePaymentsStopped(f *firm, home string) {
 	for _, a := range e.node.in(client.Settled) {
-		if a.Signed.From != f.address || !paid.IsOfRound(a.Signed.Memo) {
+		if a.Signed.From != f.address || !(paid.IsOfRound(a.Signed.Memo) || a.Signed.IsSplit()) {
+			continue
+		}
+
+		if a.Signed.IsSplit() {
+			e.wantSplitFound(f, home, e.bills[a.Signed.Memo])
 			continue
 		}
 

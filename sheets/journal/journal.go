@@ -27,6 +27,8 @@ type Entry struct {
 	// To and Memo are set for a payment with a memo, which may have paid a row.
 	To   *intent.Key `json:"to,omitempty"`
 	Memo string      `json:"memo,omitempty"`
+	// Shares has the further payees of such a payment.
+	Shares []intent.Key `json:"shares,omitempty"`
 }
 
 // Submitted returns the entry of an intent that a node has, or may have.
@@ -39,6 +41,10 @@ func Submitted(id intent.ID, i *intent.Intent) Entry {
 	if i.Kind == intent.Pay && i.Memo != "" {
 		e.To = i.To
 		e.Memo = i.Memo
+
+		for _, s := range i.Shares {
+			e.Shares = append(e.Shares, s.To)
+		}
 	}
 
 	return e

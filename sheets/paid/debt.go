@@ -30,7 +30,9 @@ type Transfer struct {
 type Payment struct {
 	ID intent.ID `json:"id"`
 	Transfer
-	Memo string `json:"memo,omitempty"`
+	// Shares has the further payees as far as they are known, or is nil. Copies share the list, so it never changes.
+	Shares *[]intent.Share `json:"shares,omitempty"`
+	Memo   string          `json:"memo,omitempty"`
 	// State is empty if only the outbox has the payment, and has not seen it settled.
 	State  client.State `json:"state"`
 	Height uint64       `json:"height"` // Height is 0 until one has accepted the payment.
@@ -172,11 +174,20 @@ func Published(invoice string) string {
 }
 
 // Alias returns the payment's serial if a round has made it, and otherwise its id.
-func (p Payment) Alias() string { return cmp.Or(Serial(p.Memo), p.ID.String()) }
+func (p Payment) Alias() string { return cmp.Or(p.serial(), p.ID.String()) }
+
+// serial returns that of the round's debt which the payment has paid, or "". No round makes a split.
+func (p Payment) serial() string {
+	if p.IsSplit() {
+		return ""
+	}
+
+	return Serial(p.Memo)
+}
 
 // Mark returns the word by which a list names the payment. That of a round's is known before it is signed.
 func (p Payment) Mark() string {
-	if serial := Serial(p.Memo); serial != "" {
+	if serial := p.serial(); serial != "" {
 		return fmt.Sprintf("%s/%d", serial, p.Amount)
 	}
 
@@ -234,6 +245,10 @@ func (p Payment) Describe(n *intent.Network) string {
 		state = "was signed in " + p.Network + ", and may count"
 	} else if p.Network != "" {
 		state += " in " + p.Network
+	}
+
+	if p.IsSplit() {
+		state = "is one part of a payment with shares and " + state
 	}
 
 	return fmt.Sprintf("%s to %s with the memo %q of %s, which %s",

@@ -100,6 +100,15 @@ func (d *Decision) IsInDoubt() bool {
 
 // Decide returns what a command does with a debt. The table testdata/decisions.txt shows each rule.
 func Decide(v Verdict, s Situation) Decision {
+	if len(v.splits) > 0 {
+		return v.decideBesideSplits(s)
+	}
+
+	return v.decide(s)
+}
+
+// decide is [Decide] without regard to splits.
+func (v *Verdict) decide(s Situation) Decision {
 	switch s.Command {
 	case Plan:
 		return v.decidePlan(s)

@@ -23,6 +23,8 @@ type History struct {
 	// recordedTo has, by payee, the height of a round's latest payment whose record says more than its memo.
 	recordedTo map[intent.Key]uint64
 	references map[name]bool
+	// splits, unless it is nil, has each payee's part of the payments with shares. The other fields lack those.
+	splits *History
 }
 
 // A name is a text that has a meaning for one payee.
@@ -42,6 +44,25 @@ type twins struct {
 
 // NewHistory arranges payments, the settled and older ones first, for judging some debts.
 func NewHistory(payments []*Payment, debts []Debt) *History {
+	var plain, parts []*Payment
+
+	for _, p := range payments {
+		if p.IsSplit() {
+			parts = append(parts, p.parts()...)
+		} else {
+			plain = append(plain, p)
+		}
+	}
+
+	h := arrange(plain, debts)
+	if len(parts) > 0 {
+		h.splits = arrange(parts, debts)
+	}
+
+	return h
+}
+
+func arrange(payments []*Payment, debts []Debt) *History {
 	h := &History{
 		byMemo: map[string][]*Payment{}, byName: map[name][]*Payment{}, byTransfer: map[Transfer]*twins{},
 		unrecorded: map[intent.Key]*Payment{}, recordedTo: map[intent.Key]uint64{}, references: map[name]bool{},
@@ -163,7 +184,9 @@ func JudgeOne(d Debt, payments []*Payment) Verdict {
 
 	for k, p := range payments {
 		serial, invoice := Split(p.Memo)
-		if len(payments)-k <= MaxResembled || slices.ContainsFunc([]string{invoice, p.Reference, p.Number, serial}, isName) {
+		isNamed := slices.ContainsFunc([]string{invoice, p.Reference, p.Number, serial}, isName)
+
+		if len(payments)-k <= MaxResembled || isNamed || p.IsSplit() {
 			relevant = append(relevant, p)
 		}
 	}

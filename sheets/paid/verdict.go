@@ -49,6 +49,8 @@ type Verdict struct {
 	Covered uint64
 	// Booked are the payments that the debt's amount reflects, and suspects those that only a guess links to it.
 	Booked, suspects []Payment
+	// splits are the parts of payments with shares that may have paid the debt. No other field takes them into account.
+	splits []Payment
 
 	// isQuoted reports whether all suspects have the debt's very name.
 	isQuoted bool
@@ -73,7 +75,7 @@ type Verdict struct {
 // Judge returns the verdict on one of the history's debts.
 func (h *History) Judge(d Debt) Verdict {
 	d.forms = d.garbledNames()
-	v := Verdict{Debt: &d, history: h, Kind: New}
+	v := Verdict{Debt: &d, history: h, Kind: New, splits: h.splitsFor(&d)}
 
 	own := v.findOwn()
 	linked, links := v.findLinked()

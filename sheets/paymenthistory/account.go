@@ -248,7 +248,9 @@ func (a *account) mayHavePaidSingly() bool {
 
 	for id, e := range a.journal {
 		if e.To != nil && a.listed[id] == nil {
-			unseen[entry{payee: *e.To, text: e.Memo}] = true
+			for _, payee := range append(e.Shares, *e.To) {
+				unseen[entry{payee: payee, text: e.Memo}] = true
+			}
 		}
 	}
 

@@ -1,7 +1,6 @@
 package paymenthistory
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,7 +14,6 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
-	"github.com/phantom-paradox/paradox/sheets/paid"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -225,14 +223,8 @@ func (f *Facts) list(entries []client.Happening) (isForeign bool) {
 
 		isNew := f.Payment(*x.ID) == nil
 
-		if known := f.listed[*x.ID]; known == nil || known.State != client.Settled {
-			f.listed[*x.ID] = &paid.Payment{
-				ID: *x.ID, Transfer: paid.Transfer{To: *x.Counterparty, Mint: *x.Mint, Amount: *x.Amount},
-				Memo: x.Memo, State: x.State, Time: x.Time, Height: x.Height, IsBySession: x.Signer != nil,
-				Fee: cmp.Or(x.Fee, new(uint64)),
-			}
-			f.correctByOutbox(*x.ID)
-		}
+		f.listed[*x.ID] = withRow(f.listed[*x.ID], &x)
+		f.correctByOutbox(*x.ID)
 
 		if isNew {
 			isForeign = true

@@ -82,7 +82,7 @@ func (m *memory) exchange(f *Facts) (doubted []*paid.Payment) {
 
 	// A node's unchecked version of a payment must not hide the outbox's.
 	m.Payments = slices.DeleteFunc(m.Payments, func(x paid.Payment) bool {
-		return outboxKnows(x.ID) && (!hasSameTerms(&x, f.own[x.ID]) || m.Unproven[x.ID.String()])
+		return outboxKnows(x.ID) && (!x.HasTermsOf(f.own[x.ID]) || m.Unproven[x.ID.String()])
 	})
 
 	kept := map[intent.ID]bool{}
@@ -93,6 +93,10 @@ func (m *memory) exchange(f *Facts) (doubted []*paid.Payment) {
 		listed := f.listed[x.ID]
 		if listed != nil && listed.State == client.Settled && m.reconcile(&m.Payments[k], listed) {
 			doubted = append(doubted, listed)
+		}
+
+		if listed != nil && f.payee != nil && !m.Unproven[x.ID.String()] { // A payee's cache can lack the shares.
+			listed.AddShares(x.KnownShares()...)
 		}
 
 		if listed == nil && f.lastMissing > 0 && x.Height <= f.lastMissing {
@@ -116,7 +120,7 @@ func (m *memory) exchange(f *Facts) (doubted []*paid.Payment) {
 func (m *memory) reconcile(kept, listed *paid.Payment) (needsReceipt bool) {
 	switch {
 	case kept.Memo != "":
-		return m.Unproven[kept.ID.String()]
+		return m.Unproven[kept.ID.String()] || (listed.IsSplit() && !kept.HasTermsOf(listed))
 	case listed.Memo != "":
 		*kept = *listed
 		return true

@@ -53,8 +53,7 @@ func (f *Facts) NumberIn(n networks.Network, payee intent.Key, reference string)
 }
 
 func (old *otherNetwork) read(debts []paid.Debt) error {
-	err := cmp.Or(old.addRemembered(), old.home.eachOwn(func(s *intent.Signed, settled bool) { old.add(s, settled) }))
-	if err != nil {
+	if err := cmp.Or(old.addRemembered(), old.addOwn(debts)); err != nil {
 		return err
 	}
 
@@ -91,6 +90,20 @@ func (old *otherNetwork) read(debts []paid.Debt) error {
 	return nil
 }
 
+// addOwn adds the payments of the network's outbox that can concern some debts.
+func (old *otherNetwork) addOwn(debts []paid.Debt) error {
+	add := func(s *intent.Signed, settled bool) { old.add(s, settled) }
+	err := old.home.eachOwn(add)
+
+	for _, d := range debts {
+		if old.home.payee != nil && d.Memo != "" {
+			err = cmp.Or(err, old.home.eachSplitWith(d.Memo, add))
+		}
+	}
+
+	return err
+}
+
 // addRemembered adds the settled payments that a node of the network has listed to a payout.
 func (old *otherNetwork) addRemembered() error {
 	m, err := readMemory(old.home.Dir)
@@ -103,7 +116,7 @@ func (old *otherNetwork) addRemembered() error {
 			p.State = ""
 		}
 
-		if payee := old.home.payee; payee == nil || p.To == *payee {
+		if payee := old.home.payee; payee == nil || p.Pays(*payee) {
 			old.payments[p.ID] = &p
 		}
 	}
@@ -113,12 +126,12 @@ func (old *otherNetwork) addRemembered() error {
 
 // add notes an intent of the outbox if it is a payment, and returns it as one.
 func (old *otherNetwork) add(s *intent.Signed, settled bool) *paid.Payment {
-	p := &paid.Payment{ID: old.ID(s), Memo: s.Memo, Time: s.Created, IsLocal: true}
+	p := paid.PaymentOf(old.ID(s), &s.Intent)
+	p.IsLocal = true
+
 	if s.Kind != intent.Pay {
 		return p
 	}
-
-	p.Transfer = paid.Transfer{To: *s.To, Mint: *s.Mint, Amount: s.Amount}
 
 	if known := old.payments[p.ID]; settled || (known != nil && known.State == client.Settled) {
 		p.State = client.Settled

@@ -25,7 +25,7 @@ const (
 	olderStep = 512
 )
 
-// An olderPart describes the payments that a cache has in its second file. None of them is a round's row.
+// An olderPart describes the payments that a cache has in its second file. None is a round's row or a known split.
 type olderPart struct {
 	// Hash is that of the file, and Whole that of the unsplit copy.
 	Hash, Whole [sha256.Size]byte
@@ -111,7 +111,8 @@ func (c *cache) moveOlder(path string) error {
 // split divides payments, in the order of [Facts.Payments].
 func split(payments []cachedPayment) (older, recent []cachedPayment) {
 	for _, p := range payments {
-		if paid.IsOfRound(p.Memo) { // Its round's records can give it further names.
+		// A round's records can give its payment further names, and a split can matter by any memo.
+		if paid.IsOfRound(p.Memo) || len(p.Shares) > 0 {
 			recent = append(recent, p)
 		} else {
 			older = append(older, p)

@@ -70,6 +70,8 @@ type cachedPayment struct {
 	ID, Mint, Memo string
 	Amount, Height uint64
 	Time           int64
+	// Shares are those that are known. If the cache's payee has one of them, Amount is that share.
+	Shares []intent.Share
 }
 
 // ReadPayee reads the wallet's payments to one payee. It caches them in the home, so that the node is asked only for
@@ -253,7 +255,8 @@ func (f *Facts) cacheOf(payee intent.Key) *cache {
 
 	for _, p := range f.settledTo(payee) {
 		c.Payments = append(c.Payments, cachedPayment{
-			ID: string(p.ID[:]), Mint: string(p.Mint[:]), Memo: p.Memo, Amount: p.Amount, Height: p.Height, Time: p.Time,
+			ID: string(p.ID[:]), Mint: string(p.Mint[:]), Memo: p.Memo, Amount: cmp.Or(p.ShareOf(payee), p.Amount),
+			Height: p.Height, Time: p.Time, Shares: p.KnownShares(),
 		})
 	}
 
@@ -264,7 +267,7 @@ func (f *Facts) cacheOf(payee intent.Key) *cache {
 func (f *Facts) settledTo(payee intent.Key) map[intent.ID]*paid.Payment {
 	all := maps.Clone(f.own)
 	maps.Copy(all, f.listed)
-	maps.DeleteFunc(all, func(_ intent.ID, p *paid.Payment) bool { return p.To != payee || p.State != client.Settled })
+	maps.DeleteFunc(all, func(_ intent.ID, p *paid.Payment) bool { return !p.Pays(payee) || p.State != client.Settled })
 
 	return all
 }
@@ -283,6 +286,14 @@ func (c *cache) addTo(f *Facts, payee intent.Key) {
 		}
 		copy(p.ID[:], cached.ID)
 		copy(p.Mint[:], cached.Mint)
+
+		if p.AddShares(cached.Shares...); p.ShareOf(payee) > 0 {
+			p.Transfer = paid.Transfer{Mint: p.Mint}
+		}
+
+		if listed := f.listed[p.ID]; listed != nil { // The cache of release 0.12.0 has a share as a whole payment.
+			p.AddShares(listed.KnownShares()...)
+		}
 
 		if p.Height > 0 || !f.hasSettled(p) { // One from the outbox has no height until a node lists it.
 			f.listed[p.ID] = p

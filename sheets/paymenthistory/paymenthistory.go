@@ -159,7 +159,9 @@ func (f *Facts) addOmitted(payee *intent.Key) {
 	wantsUnseen := payee != nil && f.Incomplete != "" // These may have settled in a gap.
 
 	f.OutboxErr = f.eachOwn(func(s *intent.Signed, settled bool) {
-		isWanted := (settled || wantsUnseen) && s.Kind == intent.Pay && (payee == nil || *s.To == *payee)
+		isToPayee := s.Kind == intent.Pay && (payee == nil || *s.To == *payee || s.ShareOf(*payee) > 0)
+
+		isWanted := (settled || wantsUnseen) && isToPayee
 		if isWanted && !f.hasSettled(f.paymentOf(s)) {
 			f.Add(s, settled, "")
 		}
@@ -170,18 +172,13 @@ func (f *Facts) addOmitted(payee *intent.Key) {
 func (f *Facts) hasSettled(p *paid.Payment) bool {
 	known := f.Payment(p.ID)
 
-	return known != nil && known.State == client.Settled && hasSameTerms(known, p)
+	return known != nil && known.State == client.Settled && known.HasTermsOf(p)
 }
 
 func (f *Facts) paymentOf(s *intent.Signed) *paid.Payment {
 	id, _ := s.ID(f.Network) // It was signed over its text.
 
-	p := &paid.Payment{ID: id, Memo: s.Memo, Time: s.Created}
-	if s.Kind == intent.Pay {
-		p.Transfer = paid.Transfer{To: *s.To, Mint: *s.Mint, Amount: s.Amount}
-	}
-
-	return p
+	return paid.PaymentOf(id, &s.Intent)
 }
 
 // Add notes an intent of the outbox with its reference, which may be empty, and returns it as a payment.
@@ -213,6 +210,7 @@ func (f *Facts) correctByOutbox(id intent.ID) {
 	}
 
 	listed.Transfer = own.Transfer
+	listed.Shares = own.Shares
 	listed.Memo = own.Memo
 
 	if own.State == client.Settled {

@@ -41,7 +41,7 @@ func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[
 
 	for _, p := range payments {
 		own := f.own[p.ID]
-		isOwn := own != nil && own.State == client.Settled && hasSameTerms(own, p)
+		isOwn := own != nil && own.State == client.Settled && own.HasTermsOf(p)
 
 		if !isOwn && !f.remembered[p.ID] {
 			ids = append(ids, p.ID)
@@ -94,8 +94,6 @@ func (f *Facts) lacksMintOf(p *paid.Payment) bool {
 	return !isListed
 }
 
-func hasSameTerms(a, b *paid.Payment) bool { return a.Transfer == b.Transfer && a.Memo == b.Memo }
-
 func (f *Facts) isAsListed(id intent.ID, proven client.Proven) bool {
 	return proven.State == client.Settled && f.hasListedTerms(id, proven.Intent)
 }
@@ -118,8 +116,10 @@ func (f *Facts) hasListedTerms(id intent.ID, s *intent.Signed) bool {
 	}
 
 	listed := f.Payment(id)
+	signed := paid.PaymentOf(id, &s.Intent)
 
-	return listed.Transfer == paid.Transfer{To: *s.To, Mint: *s.Mint, Amount: s.Amount} && listed.Memo == s.Memo
+	// The history of one payee lacks the parts of the others.
+	return signed.HasTermsOf(listed) && (f.payee != nil || listed.HasTermsOf(signed))
 }
 
 // storeProven notes in the memory which payments have had a receipt. The others stay there, since they may be true.

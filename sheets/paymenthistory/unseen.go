@@ -40,6 +40,10 @@ func (f *Facts) unseenMemos() map[entry]bool {
 	for id, p := range f.own {
 		if f.isUnseen(id) && p.Memo != "" {
 			memos[entry{payee: p.To, text: p.Memo}] = true
+
+			for _, s := range p.KnownShares() {
+				memos[entry{payee: s.To, text: p.Memo}] = true
+			}
 		}
 	}
 

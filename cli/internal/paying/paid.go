@@ -48,6 +48,7 @@ func (p *Payer) markRow(i *intent.Intent) {
 type check struct {
 	*sending
 
+	// debt has the whole price, of which the payee of a payment with shares receives less.
 	debt  paid.Debt
 	known *paymenthistory.Facts
 	// name is the user's reference, or else the memo.
@@ -81,7 +82,7 @@ func (s *sending) checkPaid(ctx context.Context) error {
 	c := &check{sending: s, name: cmp.Or(reference, i.Memo), own: own}
 	_, invoice := paid.Split(c.name)
 	c.debt = paid.Debt{
-		Transfer: paid.Transfer{To: *i.To, Mint: *i.Mint, Amount: i.Amount}, Reference: reference,
+		Transfer: paid.Transfer{To: *i.To, Mint: *i.Mint, Amount: i.Total()}, Reference: reference,
 		Memo: i.Memo, Invoice: invoice,
 	}
 
@@ -144,7 +145,7 @@ func (c *check) warn(d *paid.Decision, unread error) {
 // month's rent. Of equal payments only the newest counts.
 func (c *check) isOwnTwin(d *paid.Decision) bool {
 	isTwin := d.Verdict.Kind == paid.Similar && c.debt.Equals(d.Cause)
-	if c.debt.Reference == "" || !isTwin || paid.IsOfRound(d.Cause.Memo) {
+	if c.debt.Reference == "" || !isTwin || d.Cause.IsSplit() || paid.IsOfRound(d.Cause.Memo) {
 		return false
 	}
 
@@ -154,7 +155,13 @@ func (c *check) isOwnTwin(d *paid.Decision) bool {
 // doubtEqual returns an error if an earlier payment may be this very one, as a payout would. A reference that is signed
 // has passed this check, so only a newer payment stops its renewal.
 func (c *check) doubtEqual(d *paid.Decision) error {
-	cause := c.known.ForeignEqual(c.debt)
+	part := c.debt
+	part.Amount = c.intent.Amount
+	cause := cmp.Or(c.known.ForeignEqual(c.debt), c.known.ForeignEqual(part))
+
+	if d.Cause != nil && d.Cause.IsSplit() && (cause == nil || cause.Time < d.Cause.Time) {
+		cause = d.Cause
+	}
 
 	switch v := d.Verdict; {
 	case c.own != nil:
@@ -213,7 +220,7 @@ func (c *check) readPayee(ctx context.Context) (*paymenthistory.Facts, error) {
 
 		sources.IsBrief = true
 
-		return sources.ReadPayee(ctx, c.debt.To)
+		return sources.ReadFor(ctx, c.debt)
 	}
 
 	defer c.limit.pause()()
@@ -228,5 +235,5 @@ func (c *check) readPayee(ctx context.Context) (*paymenthistory.Facts, error) {
 		}
 	}
 
-	return sources.ReadPayee(ctx, c.debt.To)
+	return sources.ReadFor(ctx, c.debt)
 }
