@@ -16,8 +16,12 @@ import (
 // The node may have deleted that payment since, after the home has seen it.
 func withSplits(t *testing.T, test func(mishap, *bill)) {
 	for name, pay := range map[string]func(mishap, *bill){
-		"less a commission": func(m mishap, b *bill) { m.split(m.firm, b.Number, m.firm.supplier, 9, m.outsider(m.firm), 1) },
-		"as a share":        func(m mishap, b *bill) { m.split(m.firm, b.Number, m.outsider(m.firm), 3, m.firm.supplier, 10) },
+		"less a commission": func(m mishap, b *bill) {
+			m.split(m.firm, b.Number, m.firm.supplier, 9, m.outsider(m.firm), 1)
+		},
+		"as a share": func(m mishap, b *bill) {
+			m.split(m.firm, b.Number, m.outsider(m.firm), 3, m.firm.supplier, 10)
+		},
 	} {
 		for _, isPruned := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, ", pruned: ", isPruned), func(t *testing.T) {
@@ -65,7 +69,9 @@ func TestAPlanAsksAboutAPaymentWithSharesOnce(t *testing.T) {
 		}
 
 		d := r.Debts[0]
-		if d.Answer(paid.SameDebt); stops(r) || d.Rest > 0 || !d.PaidBy(d.Payments()[0], &m.node.intents[0].Signed.Intent) {
+		d.Answer(paid.SameDebt)
+
+		if stops(r) || d.Rest > 0 || !d.PaidBy(d.Payments()[0], &m.node.intents[0].Signed.Intent) {
 			m.t.Fatalf("with --paid: got %s, want it paid by that payment", outcome(r, nil))
 		}
 

@@ -3,6 +3,7 @@ package journal
 import (
 	"os"
 	"path/filepath"
+	"reflect"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -24,7 +25,7 @@ func FuzzAnEntryOutlivesDamageBeforeIt(f *testing.F) {
 				t.Fatal(err)
 			}
 
-			if got, err := Read(dir); err != nil || got[id] != want {
+			if got, err := Read(dir); err != nil || !reflect.DeepEqual(got[id], want) {
 				t.Errorf("got %+v, %v, want %+v", got[id], err, want)
 			}
 		}

@@ -37,7 +37,8 @@ func TestAReferenceIsComparedWithEveryPartOfAnEarlierPayment(t *testing.T) {
 			c.earlier.Mint = s.intent.Mint
 			json.NewEncoder(w).Encode(client.History{History: rowsOf(&c.earlier, r.FormValue("with"))})
 		})
-		s.intent.To, s.intent.Amount, s.intent.Shares, s.intent.Memo = c.next.To, c.next.Amount, c.next.Shares, c.next.Memo
+		c.next.Kind, c.next.Mint = intent.Pay, s.intent.Mint
+		s.intent = c.next
 
 		err := s.checkPaid(t.Context())
 		if _, got := errors.AsType[*DoubtError](s.doubt); err != nil || got != c.isDoubted {
