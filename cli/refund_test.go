@@ -126,7 +126,8 @@ func (n *payingNetwork) testStatedRange(t *testing.T) {
 		{totals, "--csv", filepath.Join(n.dir, "january-json.csv"), "--json"},
 		{}, {"--json"}, {"--csv=-"},
 	} {
-		n.says(t, 0, []string{january}, append([]string{"history", "--since=2020-01-01", "--until=2020-01-31"}, form...)...)
+		args := append([]string{"history", "--since=2020-01-01", "--until=2020-01-31"}, form...)
+		n.says(t, 0, []string{january}, args...)
 	}
 
 	n.says(t, 0, []string{"Totals from the beginning up to now, in UTC.", "(all)"}, "history", totals)
