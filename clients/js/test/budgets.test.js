@@ -113,7 +113,7 @@ describe('budgets', { concurrency: true }, () => {
     const signer = await fundedWallet('customer');
     const store = createMemoryStore();
     const workers = [1, 2].map(() => createSubscriptions(createParadoxClient({ ...config, store }), { secret: 'x'.repeat(32), to: till }));
-    const [plan, dear] = ['2', '20'].map((amount) => ({ mint: 'TUSD', amount, per: 'month' }));
+    const [plan, dear] = ['2', '20'].map((amount) => ({ id: 'news', mint: 'TUSD', amount, per: 'month' }));
     const approve = (terms) => setBudget({ signer, ...subscriptionBudget(parseSubscriptionLink(client.network, workers[0].create('customer 7', terms))) });
     const charge = async (terms) => [...new Set((await Promise.all(workers.map((w) => w.charge('customer 7', terms)))).map((c) => c.id ?? c.reason ?? c.state))];
 

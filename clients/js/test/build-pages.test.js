@@ -79,7 +79,7 @@ test('docs/build/subscriptions.md, from an empty folder', bounded, async () => {
   writeFileSync(join(cwd, 'package.json'), '{}'); // or npm installs into the directory above
   const said = await follow('subscriptions.md', cwd);
 
-  const periods = new Set(said.match(/^paid until .*/gm)).size;
+  const periods = new Set(said.match(/^paid, serve until .*/gm)).size;
   assert.match(said, /wallet#subscribe:.*\nwaiting\n[^]*\nended\n/, said);
   assert.ok(periods >= 2, `got ${periods} paid periods, want a renewal:\n${said}`);
   assert.match(said, new RegExp(`\\b${100 + 10 * periods} TUSD`), said);

@@ -18,7 +18,7 @@ before(async () => {
 }, bounded);
 after(() => stage?.stop(), bounded);
 
-const plan = { mint: 'TUSD', amount: '10', per: 'month' };
+const plan = { id: 'news', mint: 'TUSD', amount: '10', per: 'month' };
 const keyOf = (seed) => createKeypairSigner(new Uint8Array(32).fill(seed));
 const keyIn = (link) => /key=(\w+)/.exec(link)[1];
 const settles = async (sending) => client.waitFor(await sending, 'settled', until());

@@ -15,6 +15,7 @@ REFUSED = "state IN ('refused', 'failed', 'barred')"
 # A row of `offers` is a resting intent that upkeep or its user has cancelled (_offers.py).
 # A row of `receipts` proves that an intent with a reference was accepted (_receipts.py).
 # A row of `marks` is a key that needs no search for earlier payments, or a network on which none does (_earlier.py).
+# It can also be a note, such as the identity of a subscription (_identity.py): a name, a space and a text.
 _TABLES = (
     """TABLE IF NOT EXISTS attempts (
         id TEXT PRIMARY KEY, name TEXT NOT NULL, named INTEGER NOT NULL, wish TEXT NOT NULL, key TEXT NOT NULL,

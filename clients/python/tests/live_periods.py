@@ -15,7 +15,7 @@ from paradox._charges import term_of
 from paradox.errors import IntentError, ParadoxError, ReferenceConflictError
 from test_subscriptions import key_of
 
-PLAN = Plan("TUSD", "1", "minute")
+PLAN = Plan("TUSD", "1", "minute", id="news")
 
 
 def work(node: str, file: str, outbox: str, secret: str, shop: str) -> None:
@@ -91,7 +91,7 @@ class Minutes(test_live.OnANetwork):
 
     def test_a_reference_a_shop_and_a_subscription_outlast_a_real_raise_of_the_fee(self) -> None:
         old, payer, shop = self.client, self.wallet("payer", 20), self.wallet("shop", 1).address
-        secret, plan = secrets.token_urlsafe(32), Plan("TUSD", "3", "day")
+        secret, plan = secrets.token_urlsafe(32), Plan("TUSD", "3", "day", id="news")
         key = key_of(Subscriptions(old, secret=secret, to=shop).create(7, plan))
         old.wait(old.set_budget(payer, key, "TUSD", "3.03", period="day", payees=[shop]))
         paid = old.wait(old.send(payer, shop, "TUSD", "1", reference="before"))

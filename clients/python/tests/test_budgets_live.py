@@ -49,7 +49,7 @@ class Readme(Market):
         end = time.monotonic() + DEADLINE
         while not (printed := self.execute(charge, names)) and time.monotonic() < end:
             time.sleep(0.1)  # A history can follow a status by a moment.
-        self.assertIn(f"{owner.address} has paid until", printed)
+        self.assertIn(f"{owner.address} has paid, and is served until", printed)
 
         client.wait(client.submit(client.sign(owner, {"kind": "revoke", "from": owner.address, "to": key})))
         self.assertEqual(self.execute(charge, names), printed)

@@ -1,11 +1,15 @@
 """Subscriptions in virtual time: no time is paid twice, whatever workers, customers and nodes do."""
 
 import contextlib
+import hmac
 import itertools
 import json
+import os
 import random
+import shutil
 import unittest
 import urllib.parse
+import uuid
 from collections.abc import Iterator
 from typing import Any
 from unittest import mock
@@ -14,10 +18,11 @@ from budget_world import FOUNDED, WithBudgets
 from lives.book import FILE, PLAYER, WALLET, Entry
 from lives.seeds import seeds
 from paradox import Charge, Client, IntentError, Keypair, Outbox, ParadoxError, Plan, Subscriptions, parse_network
-from paradox._charges import last_payment, next_term, term_of
+from paradox._charges import Term, last_payment, next_term, term_of
 from paradox._periods import boundary
+from paradox.errors import NodeError, ProofError, ReferenceConflictError
 from paradox.intent import units
-from stores import HOUR, POOLER
+from stores import HOUR, POOLER, connection
 from test_paid_once import SUCCESSOR
 from test_vectors import load
 
@@ -25,7 +30,23 @@ VECTORS = load("docs/spec/vectors/subscriptions.json")
 NETWORK = load("docs/spec/vectors/network.json")["file"]
 SECRET = "s" * 32
 DAY = 24 * HOUR
-PLAN = Plan("USDC", "10", "day")
+
+COLUMNS = "network, reference, named, wallet, signer, nonce, claimed, expires, state, format, record"
+COPY = (
+    f"INSERT INTO paradox.wishes (outbox, {COLUMNS}) SELECT %(new)s, {COLUMNS} FROM paradox.wishes"  # noqa: S608
+    " WHERE outbox = %(old)s",
+    "INSERT INTO paradox.sales SELECT %(new)s, name, expires, value FROM paradox.sales WHERE seller = %(old)s",
+    "INSERT INTO paradox.signatures (intent, outbox, wish) SELECT intent, %(new)s, copied.id FROM paradox.signatures"
+    " JOIN paradox.wishes old ON old.id = wish JOIN paradox.wishes copied USING (reference)"
+    " WHERE old.outbox = %(old)s AND copied.outbox = %(new)s",
+)
+
+
+def priced(amount: str, per: Any = "day", **more: Any) -> Plan:
+    return Plan("USDC", amount, per, **{"id": "news"} | more)
+
+
+PLAN = priced("10")
 
 
 def key_of(link: str) -> str:
@@ -43,27 +64,49 @@ class Vectors(unittest.TestCase):
 
     def test_limits(self) -> None:
         for case in VECTORS["limits"]:
-            plan = Plan("USDC", units(int(case["price"]), 6), "day")
+            plan = priced(units(int(case["price"]), 6))
             self.assertEqual(self.merchant(fee_bps=case["fee_bps"])._price(plan).limit, int(case["limit"]))
 
     def test_links(self) -> None:
         for case in filter(lambda case: case.get("written"), VECTORS["links"]["valid"]):
             shown = {"label": case.get("label"), "message": case.get("message"), "return_url": case.get("return")}
-            plan = Plan("USDC", units(int(case["amount"]), 6), case["per"], **shown)
+            plan = priced(units(int(case["amount"]), 6), case["per"], **shown)
             self.assertEqual(self.merchant().create("customer 7", plan), case["link"])
 
     def test_payments(self) -> None:
         for case in VECTORS["payments"]:
-            due = next_term(case["period"], case["start"], case["paid_until"], case["now"])
+            due = next_term(case["period"], case["start"], Term(case["paid_from"], case["paid_until"]), case["now"])
             want = (case["from"], case["until"], case["memo"], case["expires"]) if "memo" in case else None
             self.assertEqual(due and (due[0].start, due[0].until, due[0].memo, due[1]), want, case["why"])
             self.assertEqual(due and term_of(case), due and due[0])
+            self.assertEqual(due and due[0].until + due[0].grace, case.get("serve_until"), case["why"])
+
+    def test_a_secret_with_white_space_at_an_end_is_refused_unless_it_is_said_to_be_exact(self) -> None:
+        client = self.merchant()._client
+        for case in VECTORS["secrets"]:
+            data = bytes.fromhex(case["bytes"])
+            want = Keypair(hmac.digest(data, b"Paradox subscription key v1\n7", "sha256")).address
+            for secret in [data] if case["valid"] else [data, data.decode()]:
+                merchant = Subscriptions(client, secret=secret, to=PLAYER.address, exact_secret=not case["valid"])
+                self.assertEqual(key_of(merchant.create(7, PLAN)), want, case["why"])
+                if not case["valid"]:
+                    self.assertRaisesRegex(IntentError, "secret.*white space.*exact_secret", self.merchant, secret)
+
+    def test_random_bytes_with_white_space_at_an_end_stay_a_valid_secret(self) -> None:
+        client = self.merchant()._client
+        for seed in seeds(1, 500):
+            secret = random.Random(seed).randbytes(31) + b"\n"
+            self.assertEqual(Subscriptions(client, secret=secret, to=PLAYER.address)._secret, secret, f"SEED={seed}")
+
+    def test_a_plan_that_names_no_product_is_refused(self) -> None:
+        for id in None, " ", "x" * 257:
+            self.assertRaisesRegex(IntentError, "id or a label", self.merchant().create, 7, priced("1", id=id))
 
     def test_bad_arguments_are_refused(self) -> None:
         self.assertRaisesRegex(IntentError, "secret", self.merchant, "s" * 31)
         self.assertRaisesRegex(IntentError, "reference", self.merchant().create, " ", PLAN)
-        self.assertRaisesRegex(IntentError, "per", self.merchant().create, 7, Plan("USDC", "1", "year"))
-        self.assertRaisesRegex(IntentError, "amount", self.merchant().create, 7, Plan("USDC", "0", "day"))
+        self.assertRaisesRegex(IntentError, "per", self.merchant().create, 7, priced("1", "year"))
+        self.assertRaisesRegex(IntentError, "amount", self.merchant().create, 7, priced("0"))
         self.assertRaisesRegex(IntentError, "outbox", self.merchant().charge, 7, PLAN)
 
     def test_the_last_payment_takes_few_reads(self) -> None:
@@ -80,8 +123,18 @@ class Charges(WithBudgets):
         self.file = json.dumps(FOUNDED)
         self.key = key_of(self.worker().create("customer 7", PLAN))
 
-    def worker(self) -> Subscriptions:
-        return Subscriptions(self.start(network=self.file), secret=SECRET, to=PLAYER.address)
+    def worker(self, **config: Any) -> Subscriptions:
+        return Subscriptions(self.start(network=self.file), **{"secret": SECRET, "to": PLAYER.address} | config)
+
+    def backup(self) -> str:
+        """Returns a new outbox with what the present one has."""
+        place = f"{self.directory}/{uuid.uuid4()}"
+        if POOLER:
+            for statement in COPY:
+                connection().execute(statement, {"old": self.place, "new": place})
+        elif os.path.exists(self.place):
+            shutil.copy(self.place, place)
+        return place
 
     def charge(self, plan: Plan = PLAN) -> Charge:
         return self.worker().charge("customer 7", plan)
@@ -166,7 +219,7 @@ class Charges(WithBudgets):
         self.want(10, 10)
 
     def test_a_new_price_applies_from_the_next_unpaid_period(self) -> None:
-        dear, cheap = Plan("USDC", "20", "day"), Plan("USDC", "4", "day")
+        dear, cheap = priced("20"), priced("4")
         self.approve()
         first = self.charge()
         self.approve("20.2")
@@ -176,7 +229,7 @@ class Charges(WithBudgets):
             self.assertEqual([self.state(plan), self.state(plan)], ["paid", "paid"])
 
         self.world.sleep(DAY)
-        self.assertEqual(self.state(Plan("USDC", "20.01", "day")), "waiting terms")
+        self.assertEqual(self.state(priced("20.01")), "waiting terms")
         self.want(10, 20, 4)
 
     def test_other_terms_are_not_charged(self) -> None:
@@ -185,7 +238,7 @@ class Charges(WithBudgets):
         self.approve(payees="anyone")
         self.assertEqual(self.state(), "waiting terms")
         self.approve()
-        self.assertEqual(self.state(Plan("USDC", "10", "hour")), "waiting terms")
+        self.assertEqual(self.state(priced("10", "hour")), "waiting terms")
         self.want()
 
     def test_the_customer_is_who_has_first_approved_the_payee(self) -> None:
@@ -238,7 +291,7 @@ class Charges(WithBudgets):
 
     def test_two_workers_that_have_read_the_same_state_pay_once(self) -> None:
         self.approve("30")
-        for plan in PLAN, Plan("USDC", "4", "day"):
+        for plan in PLAN, priced("4"):
             nonces, rival = self.node.nonces, [plan]
 
             def racing(wallet: str, signer: str, nonces: Any = nonces, rival: list[Plan] = rival) -> Any:
@@ -261,15 +314,169 @@ class Charges(WithBudgets):
             self.assertEqual(self.state(), "waiting payment")
         self.want(10)
 
-    def test_a_lost_outbox_stops_and_then_waits_for_the_next_period(self) -> None:
+    def test_a_late_deposit_buys_a_whole_period_and_its_date_stays(self) -> None:
+        self.approve()
+        self.book.funds = 0
+        self.assertEqual(self.state(), "uncovered")
+
+        self.world.sleep(20 * HOUR)
+        self.book.funds, now = 10**9, self.world.now
+        late = self.charge()
+        self.assertEqual((late.start.timestamp(), late.until.timestamp()), (now, now + DAY))
+        self.world.sleep(5 * HOUR)  # The session has renewed its limit.
+        self.assertEqual(self.charge(), late)
+        self.world.sleep(20 * HOUR)
+        self.assertEqual(self.charge().start, late.until)
+        self.want(10, 10)
+
+    def test_a_charge_before_serve_until_leaves_no_gap_and_a_renewal_reads_no_history(self) -> None:
+        start = self.approve()
+        first = self.charge()
+        self.assertEqual(first.serve_until.timestamp(), start + DAY + DAY // 20)
+
+        self.world.sleep(first.serve_until.timestamp() - self.world.now)
+        with mock.patch.object(self.node, "get", wraps=self.node.get) as get:
+            self.assertEqual(self.charge().start, first.until)
+        reads = [call.args[0] for call in get.call_args_list if "wallets" in call.args[0] or "nonce" in call.args[0]]
+        self.assertEqual(reads, [f"/api/wallets/{WALLET.address}", "/api/user/nonce"])
+
+    def test_a_reference_stands_for_one_key_one_payee_and_one_product(self) -> None:
+        self.approve()
+        paid = self.charge(priced("10", id=None, label='Zoë\'s "news"'))
+        named = priced("50", "week", id='Zoë\'s "news"', label="Another label")
+
+        self.assertRaisesRegex(ReferenceConflictError, "product", self.charge, priced("10", id=None, label="Films"))
+        for cause, config in ("payee", {"to": WALLET.address}), ("secret", {"secret": "t" * 32}):
+            self.assertRaisesRegex(ReferenceConflictError, cause, self.worker(**config).charge, "customer 7", named)
+        self.assertEqual(self.charge(named), paid)
+
+    def test_a_call_that_finds_no_payment_and_makes_none_stores_no_identity(self) -> None:
+        self.assertEqual(self.state(priced("10", id="films")), "waiting approval")
+        self.approve()
+        self.assertEqual(self.state(priced("50", id="films")), "waiting terms")
+        self.assertEqual(self.state(), "paid")
+
+    def test_of_two_products_that_are_charged_at_once_one_gets_the_reference(self) -> None:
         self.approve("30")
+        with self.before_post(lambda: self.assertRaises(ReferenceConflictError, self.charge, priced("10", id="films"))):
+            self.assertEqual(self.state(), "paid")
+        self.want(10)
+
+    def test_workers_of_the_last_release_and_of_this_one_take_turns_without_a_gap(self) -> None:
+        def old() -> Any:
+            merchant = self.old.Subscriptions(self.start(self.old, self.file), secret=SECRET, to=PLAYER.address)
+            return merchant.charge("customer 7", self.old.Plan("USDC", "10", "day", label="news"))
+
+        self.approve("30")
+        paid = [old()]
+        other = self.worker(to=WALLET.address)
+        self.assertRaises(ReferenceConflictError, other.charge, "customer 7", priced("10", id="films"))
+        self.assertEqual(self.charge().id, paid[0].id)
+        self.assertRaises(ReferenceConflictError, self.charge, priced("10", id="films"))
+
+        for first, second in (self.charge, old), (old, self.charge):
+            self.world.sleep(DAY)
+            paid.append(first())
+            self.assertEqual((second().id, paid[-1].start), (paid[-1].id, paid[-2].until))
+        self.want(10, 10, 10)
+
+    def outdated(self) -> tuple[Charge, list[str]]:
+        """Makes a late second payment, and waits for the session's next period. It returns that payment, with a backup
+        that lacks it and an empty outbox."""
+        self.approve("30")  # The limit alone would allow more payments.
         self.charge()
         self.world.sleep(4)
+        self.charge()
+        backup = self.backup()
+
+        self.world.sleep(DAY + 16 * HOUR)
+        paid = self.charge()
+        self.world.sleep(10 * HOUR)
         self.lose()
-        self.assertEqual(self.state(), "waiting period")
-        self.world.sleep(DAY)
-        self.assertRaisesRegex(ParadoxError, "is new to that key", self.charge)
+        return paid, [backup, self.place]
+
+    def test_a_lost_outbox_and_a_backup_find_the_paid_time_and_go_on(self) -> None:
+        paid, places = self.outdated()
+        for self.place in places:
+            self.assertEqual(self.charge(), paid)
+            self.assertRaises(ReferenceConflictError, self.charge, priced("10", id="films"))
+            with mock.patch.object(self.node, "get", side_effect=AssertionError("a request")):
+                self.assertEqual(self.charge(), paid)
+
+        self.world.sleep(14 * HOUR)
+        self.assertEqual(self.charge().start, paid.until)
+        self.want(10, 10, 10)
+
+    def test_a_backup_needs_no_heights_before_its_payment(self) -> None:
+        paid, (self.place, _) = self.outdated()
+        self.node.first = self.book.entries[paid.id].height
+        self.assertEqual(self.charge(), paid)
+
+    def test_a_customer_who_has_cancelled_or_has_returned_keeps_the_paid_time(self) -> None:
+        paid, places = self.outdated()
+        for step in lambda: self.revoke(self.key), self.approve:
+            step()
+            for self.place in places:
+                self.place = self.backup()
+                self.assertEqual(self.charge(), paid)
+        self.want(10, 10)
+
+    def test_a_backup_finds_a_payment_that_has_reused_a_forgotten_nonce(self) -> None:
+        self.approve()
+        self.charge()
+        self.revoke(self.key)
+        self.charge()
+        backup = self.backup()
+
+        self.world.sleep(40 * DAY)
+        self.book.used = {slot for slot in self.book.used if slot[1] != self.key}
+        self.approve()
+        self.lose()
+        self.world.sleep(16 * HOUR)
+        paid = self.charge()
+        self.world.sleep(10 * HOUR)
+        self.place = backup
+        self.assertEqual((self.charge(), [i["nonce"] for i in self.book.payments()]), (paid, [1, 1]))
+
+    def test_a_lost_outbox_follows_a_payment_that_has_not_settled(self) -> None:
+        self.approve("30")
+        self.node.fault = "loses answers"
+        self.assertRaises(OSError, self.charge)
+
+        self.node.fault = ""
+        for state in "pending", "accepted":
+            (id,) = self.book.having(state)
+            self.lose()
+            self.assertEqual(self.charge().id, id)
         self.want(10)
+
+    def test_a_node_that_is_behind_lacks_heights_or_lies_causes_an_error_and_no_payment(self) -> None:
+        paid, places = self.outdated()
+        kept = {id: entry for id, entry in self.node.kept().items() if id != paid.id}
+        status = self.node.status
+        faults = [
+            ({"behind": self.book, "is_stuck": True}, NodeError, "not_ready"),
+            ({"kept": lambda: kept, "gap": lambda *_: {"first": len(self.book.times)}}, NodeError, "pruned"),
+            ({"kept": lambda: kept}, ProofError, "does not explain the nonce"),
+            ({"status": lambda id: {"state": "dropped"} if id == paid.id else status(id)}, ProofError, "not prove"),
+        ]
+        for (fault, error, cause), self.place in itertools.product(faults, places):
+            with mock.patch.multiple(self.node, **fault):
+                self.assertRaisesRegex(error, cause, self.charge)
+        self.want(10, 10)
+
+    def test_deleted_heights_stop_no_customer_whose_payments_the_outbox_has(self) -> None:
+        self.node.prune()
+        self.approve()
+        self.charge()
+        self.revoke(self.key)
+        self.world.sleep(3 * DAY)
+        self.node.prune()
+        self.assertEqual(self.state(), "ended")
+
+        self.approve()
+        self.assertEqual(self.state(), "paid")
+        self.want(10, 10)
 
     def test_a_successor_needs_a_new_reference(self) -> None:
         self.approve()
@@ -284,44 +491,63 @@ class Charges(WithBudgets):
         ends = []
         for number in range(3):
             self.world.now = max(self.world.now, boundary("month", start, number))
-            ends.append(f"{self.charge(Plan('USDC', '10', 'month')).until:%d %b}")
+            ends.append(f"{self.charge(priced('10', 'month')).until:%d %b}")
         self.assertEqual(ends, ["28 Feb", "31 Mar", "30 Apr"])
 
-    def test_drawn_mishaps_pay_no_time_twice_and_stop_nothing(self) -> None:
+    def test_drawn_mishaps_pay_no_time_twice_and_each_payment_buys_a_whole_period(self) -> None:
         for seed in seeds(1, 6):
             with self.subTest(f"replay with SEED={seed}"):
                 self.setUp()
                 self.live(random.Random(seed))
 
     def live(self, draw: random.Random) -> None:
+        per, length = draw.choice([("day", DAY), ("week", 7 * DAY), ("month", 31 * DAY)])
+        plans, backups = [priced("10", per)], [self.backup()]
+
+        def charge() -> None:
+            terms = {self.start()._id(i): term_of(i) for i in self.book.payments()}
+            covering = [id for id, term in terms.items() if self.world.now < term.until]
+            answer = self.charge(draw.choice(plans[-2:]))
+            if covering:
+                self.assertEqual([answer.id], covering, f"got {answer}, want the payment for the present")
+
         def crash() -> None:
             with mock.patch.object(self.node, "post", side_effect=SystemExit), contextlib.suppress(SystemExit):
-                self.charge()
+                charge()
 
         def approve_anew() -> None:
             self.revoke(self.key)
-            self.approve("30")
+            self.approve("30", period=per)
 
         def race() -> None:
-            with self.before_post(self.charge):
-                self.charge()
+            with self.before_post(charge):
+                charge()
+
+        def restore() -> None:
+            self.place = draw.choice(backups)
+            self.place = self.backup()
 
         steps = [
-            *[self.charge] * 4, crash, race, approve_anew,
+            *[charge] * 6, crash, race, approve_anew, self.lose, restore,
+            *[lambda: self.world.sleep(int(length * draw.choice([0.0001, 0.04, 0.3, 0.7, 1, 1, 1.03, 2.4])))] * 4,
+            lambda: backups.append(self.backup()),
             lambda: self.revoke(self.key),
-            lambda: self.world.sleep(draw.choice([4, HOUR, 11 * HOUR, DAY])),
-            lambda: self.world.sleep(DAY),
+            lambda: plans.append(priced(draw.choice(["4", "10", "14", "40"]), per)),
             lambda: setattr(self.book, "funds", draw.choice([0, 10**9, 10**9])),
             lambda: setattr(self.node, "fault", draw.choice(["", "", "loses requests", "loses answers", "is full"])),
             lambda: setattr(self, "file", self.raise_fee()),
         ]  # fmt: skip
-        self.approve("30")  # The limit alone would allow two payments in a period.
-        for step in draw.choices(steps, k=60):
+        self.approve("30", period=per)  # The limit alone would allow two payments in a period.
+        for step in draw.choices(steps, k=80):
             with contextlib.suppress(IntentError, OSError):
                 step()
 
         self.node.fault, self.book.funds = "", 10**9
         approve_anew()
         self.world.sleep(HOUR)
-        self.assertEqual(self.state(), "paid")
+        self.assertEqual(self.state(plans[0]), "paid")
         self.check_no_overlap()
+        for payment in self.book.payments():
+            term = term_of(payment)
+            self.assertGreaterEqual(term.until, boundary(per, term.start, 1), "a payment buys less than a period")
+            self.assertLessEqual(payment["created"] - term.start, length / 20, "a payment buys a time that is over")

@@ -11,7 +11,7 @@ import { startNetwork } from '../network.js';
 
 const count = Number(process.argv[2] ?? 10_000);
 const sessionsPerWallet = 16;
-const plan = { mint: 'TUSD', amount: '0.01', per: 'month' };
+const plan = { id: 'news', mint: 'TUSD', amount: '0.01', per: 'month' };
 const references = Array.from({ length: count }, (_, k) => `customer ${k}`);
 const wallets = Array.from({ length: Math.ceil(count / sessionsPerWallet) }, () => createKeypairSigner(crypto.getRandomValues(new Uint8Array(32))));
 

@@ -14,6 +14,8 @@ export function fileAt(bps) {
   return parseNetworkFile(JSON.stringify({ ...JSON.parse(fileText), amendments: [{ height: 1, time: file.time, fee_bps: bps, ...notice }] }));
 }
 
+const pageSize = 4;
+
 class StandingLedger extends Ledger {
   /** The sessions of all wallets. */
   sessions = [];
@@ -23,6 +25,11 @@ class StandingLedger extends Ledger {
   leastFee = 0n;
   /** While it is set, submissions get no answer. With `'after'`, the ledger has taken them. */
   outage = undefined;
+  /** It has deleted the heights below this one. */
+  first = 0;
+  isBehind = false;
+  /** The times of the heights. */
+  times = new Map();
 
   get now() {
     return Math.floor(this.clock.now() / 1000);
@@ -64,13 +71,15 @@ class StandingLedger extends Ledger {
     return this.outage ? Promise.reject(new Error('the answer is lost')) : answer;
   }
 
-  settle(id, height) {
+  settle(id) {
     const { kind, from, signer, to, amount, fee = 0n, ...intent } = this.intents.get(id);
     if (kind === 'pay' && amount + fee > (this.balances.get(from) ?? this.funds)) {
       this.states.set(id, { state: 'pending', pending: { code: 'uncovered', detail: 'no funds' } });
       return;
     }
 
+    const height = ++this.height;
+    this.times.set(height, this.now);
     super.settle(id, height);
     this.states.get(id).accepted.proof = receiptOf(id, height, undefined, this.now);
     const old = this.sessionOf(from, signer ?? to);
@@ -85,11 +94,29 @@ class StandingLedger extends Ledger {
   }
 
   handle(path, init) {
-    const [, key] = /wallets\/(\w+)\/history\?kind=session/.exec(path) ?? [];
+    const [, key, query] = /wallets\/(\w+)\/history\?(.*)/.exec(path) ?? [];
     if (key === undefined) return super.handle(path, init);
 
     this.requests.push(path);
-    return json({ history: this.settled('session').filter(({ to }) => to === key).map((i) => ({ id: intentId(network, i) })).reverse() });
+    return json(plain(this.history(key, new URLSearchParams(query))), 200, this.isBehind ? { 'Paradox-Behind': 'true' } : {});
+  }
+
+  /** Returns a page of a history. It is short, so that readers must follow `next`. */
+  history(key, query) {
+    const [kind, since, after] = [query.get('kind'), Number(query.get('since')), Number(query.get('after'))];
+    const rows = [...this.intents]
+      .filter(([, i]) => (kind === 'session' ? i.to : i.from) === key && (kind ?? i.kind) === i.kind)
+      .map(([id, { memo, signer, nonce }]) => ({ id, memo, signer, nonce, state: this.states.get(id).state, height: this.states.get(id).accepted?.height }));
+    const settled = rows
+      .filter(({ state, height }) => state === 'settled' && height >= this.first && this.times.get(height) >= since)
+      .sort((a, b) => b.height - a.height);
+
+    return {
+      history: settled.slice(after, after + pageSize),
+      unsettled: after > 0 ? [] : rows.filter(({ state }) => state === 'pending' || state === 'accepted'),
+      ...(settled.length > after + pageSize && { next: `${after + pageSize}` }),
+      ...(this.times.get(this.first - 1) >= since && { first: this.first }),
+    };
   }
 
   async wallet(key, hidden) {

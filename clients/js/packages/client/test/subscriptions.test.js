@@ -1,50 +1,24 @@
 // Subscriptions against docs/spec/vectors/subscriptions.json, and against a ledger whose clock the tests move.
 import assert from 'node:assert/strict';
+import { isUtf8 } from 'node:buffer';
+import { createHash, createHmac } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { createMemoryStore, parseSubscriptionLink, subscriptionBudget, subscriptionOf, subscriptionTerm } from '@phantom-paradox/client';
+import { createFileStore } from '@phantom-paradox/client/node';
 import { createSubscriptions } from '@phantom-paradox/client/subscriptions';
 import * as core from '@phantom-paradox/core';
 
 import { load, unhex } from '../../core/test/vectors.js';
-import { memoOf, nextPaidTime } from '../dist/subscriptions/payments.js';
-import { mint, network, signerOf } from './fake.js';
+import { graceOf, memoOf, nextPaidTime } from '../dist/subscriptions/payments.js';
+import { network } from './fake.js';
+import { seeds } from './lives/seeds.js';
+import { customer, plan, secret, setup, shop, stranger, vectors } from './merchant.js';
+import { outboxScenarios } from './recoveries.js';
 import { fileAt, standingWorld } from './standing.js';
-
-const vectors = load('docs/spec/vectors/subscriptions.json');
-const [customer, stranger, shop] = ['customer', 'stranger', 'shop'].map(signerOf);
-const { secret } = vectors.keys[0];
-const plan = { mint: mint.symbol, amount: '10', per: 'month' };
-
-/** Returns a merchant with two workers that share an outbox, and a customer's page. */
-function setup() {
-  const world = standingWorld();
-  const { clock, ledger, device, client: page } = world;
-  const store = createMemoryStore();
-  const worker = (given, outbox = store) => createSubscriptions(device(outbox, given), { secret, to: shop.address });
-  const workers = [worker(), worker()];
-  const linkOf = (terms = plan) => parseSubscriptionLink(network, workers[0].create('customer 7', terms));
-  return {
-    ...world,
-    store,
-    worker,
-    linkOf,
-    approve: (terms, signer = customer) => page.setBudget({ signer, ...subscriptionBudget(linkOf(terms)) }),
-    revoke: () => page.revokeSession({ signer: customer, key: linkOf().key }),
-    moveTo: (date) => (clock.time = Date.parse(`${date}Z`)),
-
-    /** Lets both workers charge at once, and returns their common answer in short. */
-    async charge(terms = plan) {
-      const answers = await Promise.all(workers.map((one) => one.charge('customer 7', terms)));
-      const [first, second] = answers.map(({ state, reason, amount, until }) => [state, reason, amount, until?.toISOString().slice(0, 10)].filter(Boolean).join(' '));
-      assert.equal(second, first);
-      return first;
-    },
-
-    /** Returns the price and the days of each settled payment. */
-    books: () => ledger.settled('pay').map(({ amount, memo }) => [amount / 1_000_000n, ...memo.match(/\d\d-\d\d(?=T)/g)].join(' ')),
-  };
-}
 
 test('vectors: keys, limits and links', () => {
   const { client } = standingWorld();
@@ -61,7 +35,7 @@ test('vectors: keys, limits and links', () => {
     const got = parseSubscriptionLink(ofVectors, link);
     assert.deepEqual([got.to, got.key, got.amount, got.per, got.label, got.message, got.returnUrl], [to, key, BigInt(amount), per, label, message, returnUrl], why);
     if (written) {
-      assert.equal(createSubscriptions(client, { secret, to, page }).create('customer 7', got).replace(network.hash, ofVectors.hash), link);
+      assert.equal(createSubscriptions(client, { secret, to, page }).create('customer 7', { ...got, id: 'news' }).replace(network.hash, ofVectors.hash), link);
     }
   }
   for (const { why, link } of invalid) {
@@ -73,10 +47,69 @@ test('vectors: approvals and payments', () => {
   for (const { period, start, created, ends, periods } of vectors.approvals) {
     assert.deepEqual(subscriptionTerm(period, created, start), { ends, periods });
   }
-  for (const { why, period, start, paid_until: paidUntil, now, from, until, memo } of vectors.payments.filter((row) => row.memo)) {
-    const time = nextPaidTime(core.periodAt(period, start, now), paidUntil);
-    assert.deepEqual([time, memoOf(time)], [{ from, until }, memo], why);
+  for (const { why, period, start, now, from, until, memo, ...row } of vectors.payments) {
+    const time = nextPaidTime(period, start, { from: row.paid_from, until: row.paid_until }, now);
+    assert.deepEqual(time && [time, memoOf(time), time.until + graceOf(time)], memo && [{ from, until }, memo, row.serve_until], why);
   }
+});
+
+test('vectors: a secret with white space at an end is refused, unless it is said to be exact', () => {
+  const { client } = standingWorld();
+  const keyOf = (config) => parseSubscriptionLink(network, createSubscriptions(client, { to: shop.address, ...config }).create(7, plan)).key;
+  for (const { why, bytes, valid } of vectors.secrets) {
+    const buffer = Buffer.from(bytes, 'hex');
+    const want = core.createKeypairSigner(createHmac('sha256', buffer).update('Paradox subscription key v1\n7').digest()).address;
+    for (const given of [buffer, new Uint8Array(buffer), ...(isUtf8(buffer) ? [buffer.toString()] : [])]) {
+      assert.equal(keyOf({ secret: given, exactSecret: !valid }), want, why);
+      if (!valid) {
+        assert.throws(() => keyOf({ secret: given }), /secret.*white space.*exactSecret/, why);
+      }
+    }
+  }
+});
+
+test('random bytes with white space at an end stay a valid secret', () => {
+  const { client } = standingWorld();
+  for (const seed of seeds(1, 500)) {
+    const given = createHash('sha256').update(`${seed}`).digest().fill('\n', 31);
+    assert.doesNotThrow(() => createSubscriptions(client, { secret: given, to: shop.address }), `SEED=${seed}`);
+  }
+});
+
+test('a plan that names no product is refused', async () => {
+  const merchant = setup().worker();
+  for (const id of [undefined, ' ', {}, 'x'.repeat(257)]) {
+    assert.throws(() => merchant.create('customer 7', { ...plan, id }), /id or a label/);
+    await assert.rejects(merchant.charge('customer 7', { ...plan, id }), /id or a label/);
+  }
+});
+
+test('a late deposit buys a whole period, and its date stays', async () => {
+  const { approve, charge, moveTo, books, ledger } = setup();
+  await approve();
+  ledger.funds = 0n;
+  assert.equal(await charge(), 'uncovered');
+
+  ledger.funds = 100_000_000n;
+  for (const date of ['01-27T00:00:00', '02-01T01:00:00', '02-27T01:00:00', '03-01T01:00:00', '03-28T01:00:00']) {
+    moveTo(`2027-${date}`);
+    assert.match(await charge(), /^paid/);
+  }
+  assert.deepEqual(books(), ['10 01-27 02-27', '10 02-27 03-27', '10 03-27 04-27']);
+});
+
+test('a charge before serveUntil leaves no gap, and a renewal reads no history', async () => {
+  const { approve, worker, clock, ledger } = setup();
+  const merchant = worker();
+  await approve();
+  const first = await merchant.charge('customer 7', plan);
+  assert.equal(first.serveUntil.toISOString(), '2027-02-02T13:12:00.000Z');
+
+  clock.time = Number(first.serveUntil);
+  ledger.requests.length = 0;
+  assert.deepEqual((await merchant.charge('customer 7', plan)).from, first.until);
+  const reads = ledger.requests.filter((path) => /wallets|nonce/.test(path)).map((path) => path.split('?')[0]);
+  assert.deepEqual(reads, [`/api/wallets/${customer.address}`, '/api/user/nonce']);
 });
 
 test('a short secret and a blank reference are refused', () => {
@@ -136,7 +169,7 @@ test('after a new approval, nothing is taken before the paid time ends', async (
     moveTo(`2027-${date}`);
     assert.match(await charge(), /^paid/);
   }
-  assert.deepEqual(books(), ['10 01-01 02-01', '10 02-01 03-04', '10 03-04 04-01']);
+  assert.deepEqual(books(), ['10 01-01 02-01', '10 02-01 03-01', '10 03-03 04-03']);
 });
 
 test('a new price applies from the next unpaid period, and a higher one only once it is approved', async () => {
@@ -246,14 +279,36 @@ test('a payment that loses its nonce during a repeat gets no other, since a work
   assert.deepEqual(ledger.settled('pay').map((intent) => core.intentId(network, intent)), [(await store.get(second))?.id]);
 });
 
-test('an outbox that lacks the payment of a period does not pay it, even if the limit allows that', async () => {
-  const { approve, worker, charge, books } = setup();
-  const cheap = { ...plan, amount: '4' };
-  await approve();
-  await charge(cheap);
+for (const [name, scenario] of Object.entries(outboxScenarios)) {
+  test(`in memory, ${name}`, () => scenario(createMemoryStore));
+}
 
-  const { state, reason } = await worker(undefined, createMemoryStore()).charge('customer 7', cheap);
-  assert.deepEqual([state, reason, books()], ['waiting', 'period', ['4 01-01 02-01']]);
+for (const name of ['a reference stands for one key, one payee and one product', 'a lost outbox finds the paid time, and goes on']) {
+  test(`in files, ${name}`, (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'paradox-'));
+    t.after(() => rmSync(directory, { recursive: true }));
+    return outboxScenarios[name](() => createFileStore(mkdtempSync(join(directory, 'outbox-'))));
+  });
+}
+
+test('a subscription without a stored identity gets one at its next charge, with the payee of its payments', async () => {
+  const { approve, charge, worker, store } = setup();
+  await approve();
+  await charge();
+  await store.delete((await store.list()).find(({ wish }) => wish === 'subscription').reference);
+
+  const conflict = { code: core.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT };
+  await assert.rejects(worker(undefined, store, { to: stranger.address }).charge('customer 7', { ...plan, id: 'films' }), conflict);
+  assert.equal(await charge(), 'paid 10000000 2027-02-01');
+  await assert.rejects(charge({ ...plan, id: 'films' }), conflict);
+});
+
+test('a call that finds no payment and makes none stores nothing', async () => {
+  const { approve, charge, store, ledger } = setup();
+  assert.equal(await charge(), 'waiting approval');
+  await approve();
+  ledger.funds = 0n;
+  assert.deepEqual([await charge(), await store.list()], ['uncovered', []]);
 });
 
 test('the highest fee needs no new approval, and an old file is an error that names the remedy', async () => {
