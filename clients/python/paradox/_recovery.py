@@ -124,18 +124,20 @@ class Recovery:
     def _account_for(self, nonces: set[int]) -> None:
         """Raises unless each of some used nonces is that of an intent which pays for no further time. So a node cannot
         admit a nonce and hide its payment."""
-        left, page = {str(nonce) for nonce in nonces}, {}
-        for page, row in self._rows({"kind": None}):  # noqa: B007 (the last page tells which heights the node lacks)
+        left = {str(nonce) for nonce in nonces}
+        lacking: _Json = {}
+        for page, row in self._rows({"kind": None}):
+            lacking = page if page.get("first") else lacking
             found = self._verify(row) if str(row.get("nonce")) in left else None
             if found and not (found.term and found.term.until > self.paid_until):
                 left.discard(str(found.signed["nonce"]))
             if not left:
                 return
 
-        if not page.get("first"):
+        if not lacking:
             raise ProofError(f"the node's history does not explain the nonce {min(left)} of the subscription's key")
         if not self.last:  # Otherwise the search has shown that the deleted heights are older than that payment.
-            raise _lacking_error(page)
+            raise _lacking_error(lacking)
 
     def _rows(self, only: _Json) -> Iterator[tuple[_Json, _Json]]:
         """Yields the key's rows in the wallet's history with their pages, the newest first. Each page begins with an

@@ -33,7 +33,7 @@ DAY = 24 * HOUR
 
 COLUMNS = "network, reference, named, wallet, signer, nonce, claimed, expires, state, format, record"
 COPY = (
-    f"INSERT INTO paradox.wishes (outbox, {COLUMNS}) SELECT %(new)s, {COLUMNS} FROM paradox.wishes"  # noqa: S608
+    f"INSERT INTO paradox.wishes (outbox, {COLUMNS}) SELECT %(new)s, {COLUMNS} FROM paradox.wishes"
     " WHERE outbox = %(old)s",
     "INSERT INTO paradox.sales SELECT %(new)s, name, expires, value FROM paradox.sales WHERE seller = %(old)s",
     "INSERT INTO paradox.signatures (intent, outbox, wish) SELECT intent, %(new)s, copied.id FROM paradox.signatures"
@@ -431,12 +431,12 @@ class Charges(WithBudgets):
         self.world.sleep(40 * DAY)
         self.book.used = {slot for slot in self.book.used if slot[1] != self.key}
         self.approve()
-        self.lose()
         self.world.sleep(16 * HOUR)
         paid = self.charge()
         self.world.sleep(10 * HOUR)
         self.place = backup
-        self.assertEqual((self.charge(), [i["nonce"] for i in self.book.payments()]), (paid, [1, 1]))
+        self.assertEqual(self.charge(), paid)
+        self.assertEqual([i["nonce"] for i in self.book.payments()], [1, 2 if POOLER else 1])  # A row holds its nonce.
 
     def test_a_lost_outbox_follows_a_payment_that_has_not_settled(self) -> None:
         self.approve("30")

@@ -8342,6 +8342,7 @@ function askNonces(nodes, from, signer, signal, first = "", only = "") {
 }
 var isFree = ({ floor, next, taken }, nonce) => next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
 var isUnused = ({ floor, next, taken }) => floor === 0n && next === 1n && taken.size === 0;
+var latestIn = ({ floor, next, taken }) => [next === 0n ? floor + nonceWindow : next - 1n, ...taken].filter((nonce) => nonce > 0n);
 function freeIn(views, votes, most = Infinity) {
   for (const { floor, next } of [...views].sort((a, b) => Number(a.floor - b.floor))) {
     const free = [];
@@ -8372,7 +8373,8 @@ async function agreedNonces(nodes, from, signer, signal, doubted, most, isBrief 
       agreed2 = freeIn(views, votes);
     }
   }
-  return { floor: first.floor, free: [], ...agreed2, second, isUnused: isUnused(first) && isUnused(second ?? first) };
+  const latest = [...new Set([first, second ?? first].flatMap(latestIn))];
+  return { floor: first.floor, free: [], ...agreed2, second, latest, isUnused: isUnused(first) && isUnused(second ?? first) };
 }
 var Nonces = class {
   settings;
@@ -8512,6 +8514,14 @@ var Nonces = class {
   floorOf(from, signer) {
     return this.windows.get(`${from} ${signer}`)?.floor;
   }
+  /** Returns the latest nonces that a key had used when it last took one. */
+  latestOf(from, signer) {
+    return this.windows.get(`${from} ${signer}`)?.latest ?? [];
+  }
+  /** Asks the nodes for the latest nonces that a key has used. */
+  async fetchLatest(from, signer, signal) {
+    return (await agreedNonces(this.nodes, from, signer, signal, false, 1)).latest;
+  }
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
   choose(name, { floor, free, claims, shared, uses, isShort }, plan) {
     if (shared !== void 0) {
@@ -8578,7 +8588,7 @@ var Nonces = class {
     const { calls } = this;
     const past = await this.time.now(signal) - margin;
     const refused2 = this.refused.get(`${from} ${signer}`) ?? /* @__PURE__ */ new Map();
-    const { floor, free: offered, second, isUnused: isUnused2 } = await agreedNonces(this.nodes, from, signer, signal, doubted, most + refused2.size);
+    const { floor, free: offered, second, isUnused: isUnused2, latest } = await agreedNonces(this.nodes, from, signer, signal, doubted, most + refused2.size);
     refused2.forEach((expires, nonce) => (nonce <= floor || expires < past) && refused2.delete(nonce));
     const free = most === Infinity ? offered : shortlist(offered, refused2, most);
     const isShort = free.length === most || free.length < offered.length;
@@ -8591,7 +8601,7 @@ var Nonces = class {
     const claims = /* @__PURE__ */ new Map();
     if (shared !== void 0) {
       const held = await shared.window(from, signer, free, past + margin);
-      return { calls, uses, doubted, isHasty, isShort, isUnused: isUnused2, knowsKey: held.knowsKey, floor, free, claims, unfinished: [], shared: held };
+      return { calls, uses, doubted, isHasty, isShort, isUnused: isUnused2, latest, knowsKey: held.knowsKey, floor, free, claims, unfinished: [], shared: held };
     }
     const keyTag = nonceTag(from, signer, "");
     const records = await store.active(free.map((nonce) => keyTag + nonce));
@@ -8618,7 +8628,7 @@ var Nonces = class {
     const unfinished = records.filter(isUnfinished);
     const left = this.settings.turns.unstored.size > 0 ? free.filter((nonce) => !isSentElsewhere(nonce)) : free;
     const knowsKey = await marks2?.knows(from, signer) ?? true;
-    return { calls, uses, doubted, isHasty, isShort, isUnused: isUnused2, knowsKey, floor, free: left, claims, unfinished };
+    return { calls, uses, doubted, isHasty, isShort, isUnused: isUnused2, latest, knowsKey, floor, free: left, claims, unfinished };
   }
 };
 function shortlist(free, refused2, most) {
@@ -14400,9 +14410,12 @@ function subscriptionOf(network, { standing: standing2, maxVolume, used, expires
 
 // packages/client/dist/subscriptions/customer.js
 var maxOpenings = 1e3;
-async function findCustomer({ settings, nodes, signal }, { key, to }) {
+async function findApproval({ settings, nodes, signal }, { key, to }) {
   const ids = [];
-  for await (const page of pages(nodes, `/api/wallets/${key}/history`, new URLSearchParams({ kind: "session" }), signal)) {
+  let behind;
+  const query = new URLSearchParams({ kind: "session" });
+  for await (const page of pages(nodes, `/api/wallets/${key}/history`, query, signal, { passed: /* @__PURE__ */ new Set() })) {
+    behind ??= page.isBehind ? behindError(page.node) : void 0;
     if (page.textOr("next", "") !== "" && ids.length >= maxOpenings) {
       throw page.wrong(`more than ${maxOpenings} openings name the subscription's key; give the customer a new reference`);
     }
@@ -14410,18 +14423,24 @@ async function findCustomer({ settings, nodes, signal }, { key, to }) {
   }
   for (const id of ids.reverse()) {
     const status = await fetchStatus(settings, nodes, id, signal, { final: true }).catch(keepUnreadable);
-    const opening = isUnreadable(status) || status.state !== "settled" ? void 0 : status.intent;
-    if (opening?.kind === "session" && opening.to === key && opening.payees?.join() === to) {
-      return opening.from;
+    if (isUnreadable(status) || status.state !== "settled") {
+      continue;
     }
+    const { intent: opening, accepted: { header: header2, height } } = status;
+    if (opening?.kind === "session" && opening.to === key && opening.payees?.join() === to) {
+      return { wallet: opening.from, since: Number(header2.time), height };
+    }
+  }
+  if (behind !== void 0) {
+    throw behind;
   }
   return void 0;
 }
 
 // packages/client/dist/holder.js
-function findHolder(client, link, signal) {
+async function findHolder(client, link, signal) {
   const { settings, nodes, time } = partsOf.get(client);
-  return findCustomer(new Inquiry(settings, nodes, time, signal), link);
+  return (await findApproval(new Inquiry(settings, nodes, time, signal), link))?.wallet;
 }
 
 // packages/core/dist/ledger/batch.js

@@ -5,12 +5,12 @@ import type { ParadoxClient } from './api.js';
 import { Inquiry } from './bidstatus.js';
 import { partsOf } from './parts.js';
 import type { SubscriptionLink } from './subscriptionlinks.js';
-import { findCustomer } from './subscriptions/customer.js';
+import { findApproval } from './subscriptions/customer.js';
 
 /** Returns the wallet that has approved a link first, if any has. */
-export function findHolder(
+export async function findHolder(
   client: ParadoxClient, link: SubscriptionLink, signal: AbortSignal,
 ): Promise<Key | undefined> {
   const { settings, nodes, time } = partsOf.get(client)!;
-  return findCustomer(new Inquiry(settings, nodes, time, signal), link);
+  return (await findApproval(new Inquiry(settings, nodes, time, signal), link))?.wallet;
 }

@@ -95,10 +95,11 @@ class StandingLedger extends Ledger {
 
   handle(path, init) {
     const [, key, query] = /wallets\/(\w+)\/history\?(.*)/.exec(path) ?? [];
-    if (key === undefined) return super.handle(path, init);
+    if (key === undefined || query.includes('direction=in')) return super.handle(path, init);
 
     this.requests.push(path);
-    return json(plain(this.history(key, new URLSearchParams(query))), 200, this.isBehind ? { 'Paradox-Behind': 'true' } : {});
+    const headers = this.isBehind ? { 'Paradox-Behind': 'true' } : {};
+    return json(plain(this.history(key, new URLSearchParams(query))), 200, headers);
   }
 
   /** Returns a page of a history. It is short, so that readers must follow `next`. */
@@ -106,7 +107,10 @@ class StandingLedger extends Ledger {
     const [kind, since, after] = [query.get('kind'), Number(query.get('since')), Number(query.get('after'))];
     const rows = [...this.intents]
       .filter(([, i]) => (kind === 'session' ? i.to : i.from) === key && (kind ?? i.kind) === i.kind)
-      .map(([id, { memo, signer, nonce }]) => ({ id, memo, signer, nonce, state: this.states.get(id).state, height: this.states.get(id).accepted?.height }));
+      .map(([id, { memo, signer, nonce }]) => {
+        const { state, accepted } = this.states.get(id);
+        return { id, memo, signer, nonce, state, height: accepted?.height };
+      });
     const settled = rows
       .filter(({ state, height }) => state === 'settled' && height >= this.first && this.times.get(height) >= since)
       .sort((a, b) => b.height - a.height);
