@@ -12,9 +12,7 @@ func Addresses(f *network.File) vault.Addresses {
 	a.Revision = vault.RevisionOf(f.CodeHash)
 	a.Token2022 = map[intent.Key]bool{}
 	for i := range f.Mints {
-		if f.Mints[i].Token2022 {
-			a.Token2022[f.Mints[i].Mint] = true
-		}
+		a.Token2022[f.Mints[i].Mint] = f.Mints[i].Token2022
 	}
 	return a
 }

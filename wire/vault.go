@@ -96,6 +96,7 @@ type UnfinishedHeight struct {
 type VaultFunds struct {
 	Mint       intent.Key  `json:"mint"`
 	Symbol     string      `json:"symbol"`
+	Decimals   uint8       `json:"decimals"`
 	Tokens     uint64      `json:"tokens,string"`
 	Entry      *VaultEntry `json:"entry,omitempty"`
 	Withdrawal *Withdrawal `json:"withdrawal,omitempty"`

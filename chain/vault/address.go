@@ -14,7 +14,8 @@ type Addresses struct {
 	Vault   solana.PublicKey
 	Bump    uint8
 
-	// Token2022 has the mints of Token-2022. All others are of the classic Token program.
+	// Token2022 has the mints of the network file, with true for those of Token-2022. All others count as mints of
+	// the classic Token program. It is nil for addresses that were not derived from a file.
 	Token2022 map[intent.Key]bool
 
 	// Revision is that of the program. NewAddresses leaves it zero, which counts as the latest.
@@ -36,6 +37,13 @@ func (a Addresses) Purse(mint intent.Key) (solana.PublicKey, uint8) {
 // Tokens is the token account that holds the funds of a purse, and its bump.
 func (a Addresses) Tokens(purse solana.PublicKey) (solana.PublicKey, uint8) {
 	return a.find([]byte("tokens"), purse[:])
+}
+
+// Lacks reports whether the addresses are those of a network file that does not list a mint.
+func (a Addresses) Lacks(mint intent.Key) bool {
+	_, isListed := a.Token2022[mint]
+
+	return a.Token2022 != nil && !isListed
 }
 
 // TokenProgram is the program of a mint.

@@ -127,6 +127,11 @@ func (c *Client) entryRent(ctx context.Context) (uint64, error) {
 
 // WithdrawCost returns what a withdrawal costs its payer, in lamports: fees, and the rent of a token account if the wallet has none.
 func (c *Client) WithdrawCost(ctx context.Context, owner solana.PublicKey, mint intent.Key) (uint64, error) {
+	c, err := c.ForMint(ctx, mint)
+	if err != nil {
+		return 0, err
+	}
+
 	there, err := c.exists(ctx, c.Associated(owner, mint))
 	if err != nil || there {
 		return c.Fees(ctx), err

@@ -176,6 +176,11 @@ func (m Move) ofItem() bool {
 
 // Unsigned builds the transaction of a move. It finds the place of a new entry itself.
 func (c *Client) Unsigned(ctx context.Context, m Move) (*Unsigned, error) {
+	c, err := c.forMove(ctx, &m)
+	if err != nil {
+		return nil, err
+	}
+
 	if m.Tag == vault.TagOpenEntry {
 		purse, err := c.purse(ctx, m.Mint)
 		if err != nil {
