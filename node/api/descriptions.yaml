@@ -65,6 +65,9 @@ operations:
       signature: The transaction's signature.
   getVaultWallet:
     summary: Get a wallet's funds outside the vault and the progress of its withdrawals
+    description: A node that is not synced can lack the mints that amendments have added, so it also searches the 16 largest purses of other mints for the wallet's entries.
+    parameters:
+      mint: The address of a mint that the node's rules may lack. The answer includes it if the wallet has an entry in it.
   getVaultItems:
     summary: List the items that a wallet can deposit or has in the vault
   getFaucet:
@@ -1008,9 +1011,10 @@ schemas:
     events: A page of the events, oldest first.
     next: The number of this page's last event, if there are more.
   VaultFunds:
+    decimals: The mint's decimals.
     entry: *entry
     mint: The mint's key.
-    symbol: The mint's symbol.
+    symbol: The mint's symbol, or its address if the node's rules lack it.
     tokens: The wallet's tokens outside the vault, in base units.
     withdrawal: The requested withdrawal, if any.
   VaultItem:
@@ -1039,7 +1043,7 @@ schemas:
     transaction: The signed transaction in base64.
   VaultWallet:
     lamports: The wallet's SOL for fees and rent, in lamports.
-    mints: The funds by mint, in the order of the network file.
+    mints: The funds by mint, in the order of the network file. Other mints follow, but only if the wallet has an entry in them.
     multisig_vault: The default vault of the multisig whose settings the address holds. It is the address to pay instead.
     of_multisig: Whether the address is an account of Squads, such as a multisig's settings. It cannot sign, so what is paid to it is lost.
     of_vault: Whether the address is the vault's program or one of its accounts. What is paid to it is lost.

@@ -967,6 +967,7 @@ getVaultWallet:
             {
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
               "symbol": "USDC",
+              "decimals": 6,
               "tokens": "95000000",
               "entry": {
                 "number": 1,

@@ -19,8 +19,9 @@ import (
 
 // A VaultBackend builds and passes on transactions with the vault. A Backend may be one.
 type VaultBackend interface {
-	// VaultWallet returns what a wallet has outside the vault, and how far its withdrawals are.
-	VaultWallet(ctx context.Context, wallet intent.Key) (*wire.VaultWallet, error)
+	// VaultWallet returns what a wallet has outside the vault, and how far its withdrawals are. A mint that is not
+	// nil is included if the wallet has an entry in it, even if the node's rules lack it.
+	VaultWallet(ctx context.Context, wallet intent.Key, mint *intent.Key) (*wire.VaultWallet, error)
 	// VaultItems returns a wallet's items on chain: those that it can deposit, and those that it has in the vault.
 	VaultItems(ctx context.Context, wallet intent.Key) (*wire.VaultItems, error)
 	// DraftMove builds the next transaction of a move. Its error is ErrRefused with the reason if the move cannot succeed.
@@ -47,16 +48,7 @@ func (s *Server) registerVault(o operations) {
 		Key string `path:"key"`
 	}
 
-	get(o, "/api/vault/wallets/{key}", "getVaultWallet", "vault", "",
-		func(ctx context.Context, in *walletIn) (*wire.VaultWallet, error) {
-			key, err := param.Key("key", in.Key)
-			if err != nil {
-				return nil, err
-			}
-			return limitedToChain(ctx, s, func(ctx context.Context) (*wire.VaultWallet, error) {
-				return b.VaultWallet(ctx, key)
-			})
-		})
+	registerVaultWallet(o, b)
 
 	get(o, "/api/vault/wallets/{key}/items", "getVaultItems", "vault", "",
 		func(ctx context.Context, in *walletIn) (*wire.VaultItems, error) {
@@ -102,6 +94,31 @@ func (s *Server) registerVault(o operations) {
 	postVault(o, "/api/vault/transactions", "sendVaultTransaction",
 		func(ctx context.Context, in *struct{ Body wire.VaultSigned }) (*wire.VaultSent, error) {
 			return b.RelayMove(ctx, in.Body.Transaction)
+		})
+}
+
+// registerVaultWallet registers the path of a wallet's funds on chain.
+func registerVaultWallet(o operations, b VaultBackend) {
+	type fundsIn struct {
+		Key  string `path:"key"`
+		Mint string `query:"mint"`
+	}
+
+	get(o, "/api/vault/wallets/{key}", "getVaultWallet", "vault", "",
+		func(ctx context.Context, in *fundsIn) (*wire.VaultWallet, error) {
+			key, err := param.Key("key", in.Key)
+			if err != nil {
+				return nil, err
+			}
+
+			mint, err := param.OptionalKey("mint", in.Mint)
+			if err != nil {
+				return nil, err
+			}
+
+			return limitedToChain(ctx, o.s, func(ctx context.Context) (*wire.VaultWallet, error) {
+				return b.VaultWallet(ctx, key, mint)
+			})
 		})
 }
 

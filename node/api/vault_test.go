@@ -13,9 +13,9 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-func (f *fake) VaultWallet(_ context.Context, key intent.Key) (*wire.VaultWallet, error) {
+func (f *fake) VaultWallet(_ context.Context, key intent.Key, _ *intent.Key) (*wire.VaultWallet, error) {
 	return answerOf(f, &wire.VaultWallet{Wallet: key, Lamports: 2_000_000, Mints: []wire.VaultFunds{
-		{Mint: testMint, Symbol: "USDC", Tokens: 5_000_000,
+		{Mint: testMint, Symbol: "USDC", Decimals: 6, Tokens: 5_000_000,
 			Entry: &wire.VaultEntry{Number: 4, Holds: 7, Payer: key, Rent: 751_680}, Withdrawal: &wire.Withdrawal{Amount: 7,
 				Ready: true, Time: 99, Now: 100}}}})
 }

@@ -222,7 +222,7 @@ func (c *counter) refuses(m wire.VaultMove, want string) {
 // has checks the GEM that the drafter shows of a wallet, in the vault and outside, and returns all that it shows.
 func (c *counter) has(seed byte, inside, outside uint64) wire.VaultFunds {
 	c.t.Helper()
-	w, err := c.VaultWallet(c.t.Context(), address(seed))
+	w, err := c.VaultWallet(c.t.Context(), address(seed), nil)
 	c.must(err)
 
 	f := w.Mints[0]

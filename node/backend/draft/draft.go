@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/gagliardetto/solana-go"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/rpc"
@@ -30,6 +31,8 @@ type Drafter struct {
 	log     *slog.Logger
 
 	indexes map[intent.Key]*wallet.EntryIndex // indexes are by mint, and grow only while the node is not synced.
+	// unlisted has the indexes of the last mints that were asked for, and that the node's rules lack.
+	unlisted *lru.Cache[intent.Key, *wallet.EntryIndex]
 }
 
 // maxLag is how long one request waits for an endpoint that is behind. Clients wait 10 seconds for an answer.
@@ -38,6 +41,8 @@ const maxLag = 5 * time.Second
 // New returns a Drafter. With a nil pool, it refuses every request as not ready.
 func New(n *view.Node, pool *rpc.Pool, log *slog.Logger) *Drafter {
 	d := &Drafter{Node: n, log: log, indexes: map[intent.Key]*wallet.EntryIndex{}}
+	d.unlisted, _ = lru.New[intent.Key, *wallet.EntryIndex](2 * maxUnlisted) // It fails only for a size of 0.
+
 	if pool != nil {
 		d.wallets = wallet.New(wallet.Config{RPC: pool, Addresses: chain.Addresses(n.File), MaxLag: maxLag})
 		for _, m := range n.File.Mints {
@@ -111,13 +116,14 @@ func (dr *Drafter) entryOf(ctx context.Context, owner, mint intent.Key) (number 
 			return ok && known.Number == e.Number
 		})
 	} else { // Without peers the node never catches up, and its owner must still be able to withdraw.
-		number, found, err = dr.indexes[mint].Find(ctx, owner, searchTime)
+		number, found, err = dr.indexOf(mint).Find(ctx, owner, searchTime)
 	}
 	return number, found, dr.chainError(err)
 }
 
-// VaultWallet returns what a wallet has outside the vault, and how far its withdrawals are.
-func (dr *Drafter) VaultWallet(ctx context.Context, owner intent.Key) (*wire.VaultWallet, error) {
+// VaultWallet returns what a wallet has outside the vault, and how far its withdrawals are. The named mint may be
+// nil, and is included if the wallet has an entry in it.
+func (dr *Drafter) VaultWallet(ctx context.Context, owner intent.Key, named *intent.Key) (*wire.VaultWallet, error) {
 	if dr.wallets == nil {
 		return nil, errNoChain
 	}
@@ -138,22 +144,34 @@ func (dr *Drafter) VaultWallet(ctx context.Context, owner intent.Key) (*wire.Vau
 	}
 
 	for _, m := range dr.Net.Mints {
-		tokens, err := dr.wallets.TokenBalance(ctx, solana.PublicKey(owner), m.Mint)
+		f, err := dr.fundsOf(ctx, owner, m)
 		if err != nil {
-			return nil, dr.chainError(err)
-		}
-
-		f := wire.VaultFunds{Mint: m.Mint, Symbol: m.Symbol, Tokens: tokens}
-		if f.Entry, f.Withdrawal, err = dr.entryOnChain(ctx, owner, m.Mint); err != nil {
 			return nil, err
 		}
 		out.Mints = append(out.Mints, f)
+	}
+
+	if err := dr.addUnlisted(ctx, out, named); err != nil {
+		return nil, err
 	}
 
 	if out.Unfinished, err = dr.unfinishedHeight(ctx, out); err != nil {
 		return nil, err
 	}
 	return out, nil
+}
+
+// fundsOf returns what a wallet has of a mint, inside the vault and outside.
+func (dr *Drafter) fundsOf(ctx context.Context, owner intent.Key, m intent.Mint) (wire.VaultFunds, error) {
+	tokens, err := dr.wallets.TokenBalance(ctx, solana.PublicKey(owner), m.Mint)
+	if err != nil {
+		return wire.VaultFunds{}, dr.chainError(err)
+	}
+
+	f := wire.VaultFunds{Mint: m.Mint, Symbol: m.Symbol, Decimals: m.Decimals, Tokens: tokens}
+	f.Entry, f.Withdrawal, err = dr.entryOnChain(ctx, owner, m.Mint)
+
+	return f, err
 }
 
 // unfinishedHeight returns the pending height, if it may have changed what a wallet holds. It spares the endpoint
@@ -233,9 +251,10 @@ func (dr *Drafter) DraftMove(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 	if m.Item {
 		return dr.draftItem(ctx, m)
 	}
-	if _, ok := dr.Net.MintOf(m.Mint); !ok {
-		return nil, fmt.Errorf("%w: %s is not a mint of this network; /api/network lists them, and the mint of an item "+
-			"needs \"item\": true", wire.ErrRefused, m.Mint)
+
+	mint, err := dr.mintToMove(ctx, m)
+	if err != nil {
+		return nil, err
 	}
 	if (m.Move == wire.MoveDeposit || m.Move == wire.MoveRequest) && m.Amount == 0 {
 		return nil, fmt.Errorf("%w: %s needs an amount in base units", wire.ErrRefused, m.Move)
@@ -275,9 +294,9 @@ func (dr *Drafter) DraftMove(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 			wire.ErrRefused)
 	}
 	if m.Move == wire.MoveClose {
-		return dr.draftClosing(ctx, m, number)
+		return dr.draftClosing(ctx, m, mint, number)
 	}
-	return dr.draftWithdrawal(ctx, m, number)
+	return dr.draftWithdrawal(ctx, m, mint, number)
 }
 
 // beginMove returns the context for the reads of one draft. It refuses a signer that cannot sign, which a later refusal
@@ -406,7 +425,9 @@ func (dr *Drafter) provenEntry(ctx context.Context, owner, mint intent.Key) (uin
 }
 
 // draftWithdrawal builds one of the three transactions of a withdrawal.
-func (dr *Drafter) draftWithdrawal(ctx context.Context, m *wire.VaultMove, number uint32) (*wire.VaultDraft, error) {
+func (dr *Drafter) draftWithdrawal(
+	ctx context.Context, m *wire.VaultMove, mint intent.Mint, number uint32,
+) (*wire.VaultDraft, error) {
 	entry, err := dr.wallets.EntryAt(ctx, m.Mint, number)
 	if err == nil && m.Move == wire.MoveRequest { // A client sends nothing if the draft shows the same request.
 		entry, err = dr.wallets.EntryToRequest(ctx, m.Mint, entry, uint64(m.Amount))
@@ -419,7 +440,6 @@ func (dr *Drafter) draftWithdrawal(ctx context.Context, m *wire.VaultMove, numbe
 	switch {
 	case m.Move == wire.MoveRequest && (m.Amount == vault.Everything || m.Amount == vault.ReceiveOnly):
 	case m.Move == wire.MoveRequest && uint64(m.Amount) > entry.Available:
-		mint, _ := dr.Net.MintOf(m.Mint)
 		return nil, fmt.Errorf("%w: the vault holds %s for the wallet, and %s is requested", wire.ErrRefused,
 			intent.FormatUnits(entry.Available, mint), intent.FormatUnits(uint64(m.Amount), mint))
 	case m.Move != wire.MoveRequest && entry.Requested == 0:
@@ -450,7 +470,9 @@ func (dr *Drafter) draftWithdrawal(ctx context.Context, m *wire.VaultMove, numbe
 }
 
 // draftClosing builds the end of an entry, once nothing is in it and no height can move it.
-func (dr *Drafter) draftClosing(ctx context.Context, m *wire.VaultMove, number uint32) (*wire.VaultDraft, error) {
+func (dr *Drafter) draftClosing(
+	ctx context.Context, m *wire.VaultMove, mint intent.Mint, number uint32,
+) (*wire.VaultDraft, error) {
 	entry, err := dr.wallets.EntryAt(ctx, m.Mint, number)
 	if err != nil {
 		return nil, dr.chainError(err)
@@ -470,7 +492,6 @@ func (dr *Drafter) draftClosing(ctx context.Context, m *wire.VaultMove, number u
 		return nil, fmt.Errorf("%w: the entry can be closed as soon as the network has settled a height that knows "+
 			"the request", wire.ErrRefused)
 	case entry.Available > 0:
-		mint, _ := dr.Net.MintOf(m.Mint)
 		return nil, fmt.Errorf("%w: the entry holds %s; withdraw it first, the request stays", wire.ErrRefused,
 			intent.FormatUnits(entry.Available, mint))
 	}

@@ -89,7 +89,7 @@ func TestNothingIsDraftedForAMultisigsSettings(t *testing.T) {
 	c.must(err)
 	c.refuses(open, treasury.String())
 
-	w, err := c.VaultWallet(t.Context(), intent.Key(settings))
+	w, err := c.VaultWallet(t.Context(), intent.Key(settings), nil)
 	if err != nil || !w.OfMultisig || w.MultisigVault == nil || *w.MultisigVault != intent.Key(treasury) {
 		t.Errorf("got %+v, %v, want an account of the multisig whose vault is %s", w, err, treasury)
 	}
