@@ -27,6 +27,7 @@ func TestBudgets(t *testing.T) {
 
 	run("a budget is set, spent, raised and lowered", n.testBudget)
 	run("a change keeps the end", n.testKeptEnd)
+	run("the last entry stays open until its budget is revoked", n.testLastEntry)
 	run("terms that cannot hold are not signed", n.testBadBudgets)
 	run("a change waits for the one before", n.testQuickChanges)
 	run("a budget keeps its nonce at a lying node", n.testKeptBudget)
@@ -85,10 +86,10 @@ func (n *payingNetwork) testBudget(t *testing.T) {
 	n.says(t, 1, []string{"session_exists"}, agent.opens("5")...)
 	n.says(t, 1, []string{"the period of the key's budget is day"}, agent.sets("1", "--per=week")...)
 
-	_, said := n.outputs("wallet", "delegate", agent.address, "5", "TUSD")
-	if !strings.Contains(said, "can then pay anyone") {
-		t.Errorf("got %q, want a warning that the delegation ends the budget", said)
-	}
+	refusal := []string{"would let it pay anyone", "session revoke " + agent.address}
+	n.says(t, 1, refusal, "wallet", "delegate", agent.address, "5", "TUSD", "-y")
+	n.says(t, 1, refusal, "wallet", "delegate", agent.address, "5", "TUSD", "--for", n.treasury.String())
+	n.says(t, 0, []string{"nothing was sent"}, "wallet", "delegate", agent.address, "0", "TUSD", "--for", n.treasury.String())
 
 	n.must("session", "revoke", agent.address, "--wait=settled", "-y")
 	n.says(t, 0, []string{"actions: cancel"}, agent.opens("5", "--wait=settled")...)
@@ -115,6 +116,26 @@ func (n *payingNetwork) testKeptEnd(t *testing.T) {
 	n.says(t, 0, []string{"can only buy"}, append(buys, "--action=buy", "--life=48h")...)
 	n.says(t, 2, []string{"must specify its actions"}, buys...)
 	n.says(t, 0, []string{"extends the budget"}, append(buys, "--action=buy")...)
+}
+
+func (n *payingNetwork) testLastEntry(t *testing.T) {
+	owner, shop := n.sessionKey("subscriber"), n.sessionKey("subscription")
+	own := "--key=" + owner.file
+
+	n.must("wallet", "fund", own)
+	n.must("deposit", "5", "TUSD", own, "-y")
+
+	address, err := intent.ParseKey(owner.address)
+	n.good(err)
+	n.await("the deposit is counted", func() bool { return n.balance(address) > 0 })
+	n.must(shop.sets("5", own, "--wait=settled")...)
+
+	refusal := []string{"could not revoke", "session revoke " + shop.address}
+	n.says(t, 1, refusal, "wallet", "close", "TUSD", own, "-y")
+	n.says(t, 1, refusal, "wallet", "close", "TUSD", "--for", owner.address)
+
+	n.must("session", "revoke", shop.address, own, "--wait=settled", "-y")
+	n.says(t, 0, []string{"closed entry"}, "wallet", "close", "TUSD", own, "--wait", "-y")
 }
 
 func (n *payingNetwork) testBadBudgets(t *testing.T) {

@@ -13,7 +13,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/wallet"
-	"github.com/phantom-paradox/paradox/cli/internal/budgets"
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -36,8 +35,10 @@ type walletDelegateCmd struct {
 func (walletDelegateCmd) Help() string {
 	return `It does what paradox session open does, by a transaction with the vault instead of a signed text. So a wallet that is an address of a program
 and cannot sign a text (a multisig, a passkey wallet, a treasury) can let a key pay for it. The key signs for the wallet as with a session:
-paradox pay … --from WALLET --key FILE. It replaces what the key was permitted before in this mint, also a budget
-with its payees.`
+paradox pay … --from WALLET --key FILE. It replaces what the key was permitted before in this mint.
+
+A delegation has no payees, so the command refuses a key for which a node lists a budget in this mint. If no node
+answers, it cannot tell, and replaces such a budget. The limit 0 always works, and ends a budget too.`
 }
 
 func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
@@ -53,8 +54,6 @@ func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
-
-		d.warnOfBudget(ctx, t, x, m)
 
 		cost := t.wallet.Fees(ctx)
 		err = t.approve(ctx, d.Yes, cost, func(w io.Writer) {
@@ -75,7 +74,7 @@ func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
 	})
 }
 
-// delegation reads what was typed.
+// delegation reads what was typed, and refuses it if it would widen a budget.
 func (d walletDelegateCmd) delegation(ctx context.Context, t *vaultClient, owner intent.Key, m intent.Mint) (ledger.Delegation, error) {
 	key, err := d.address(ctx, t.a, t.config, d.Whose)
 	if err == nil && key == owner { // the network would ignore it
@@ -96,33 +95,9 @@ func (d walletDelegateCmd) delegation(ctx context.Context, t *vaultClient, owner
 	}
 
 	actions := ledger.ActionBits(draft.WithCancel(d.Action))
+	x := ledger.Delegation{Key: key, Actions: actions, Volume: volume, End: uint64(t.a.now().Add(d.Life).Unix())}
 
-	return ledger.Delegation{Key: key, Actions: actions, Volume: volume, End: uint64(t.a.now().Add(d.Life).Unix())}, nil
-}
-
-// warnOfBudget warns if a delegation would replace a budget. The command needs no node, so a failure prints nothing.
-func (d *walletDelegateCmd) warnOfBudget(ctx context.Context, t *vaultClient, x ledger.Delegation, m intent.Mint) {
-	node, err := nodeAddress{Home: d.Home, Node: d.Node}.connect(ctx, t.a)
-	if err != nil {
-		return
-	}
-	defer node.Close()
-
-	ctx, cancel := context.WithTimeout(ctx, successorWait)
-	defer cancel()
-
-	has, err := node.Wallet(ctx, t.address())
-	if err != nil || x.Actions == 0 {
-		return
-	}
-
-	for _, s := range has.StandingSessions {
-		if s.Key == x.Key && s.Mint == m.Mint {
-			t.a.note("warning: this ends the key's budget of %s for %s, and the key can then pay anyone; "+
-				"paradox budget set changes a budget\n",
-				budgets.Limit(s.MaxVolume, m, s.Period), budgets.Payees(s.Payees, ", "))
-		}
-	}
+	return x, t.checkDelegation(ctx, nodeAddress{Home: d.Home, Node: d.Node}, owner, key, m)
 }
 
 func describeDelegation(f *network.File, d ledger.Delegation, m intent.Mint) string {

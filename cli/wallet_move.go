@@ -5,8 +5,10 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/budgets"
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -31,7 +33,7 @@ free slot does the money pass through the wallet's token account, where a stop c
 
 With --to it needs an RPC endpoint and the two network files, but no node. Only nodes know sessions. Because a node
 could name a stranger's key, no session continues without --session. No budget does: the command lists each one, with
-the paradox budget set that makes it anew.
+the paradox budget set that makes it anew, and ends it in the old network before it closes the entry of its mint.
 
 The home records the move, also if nothing is left to move. Its commands then stop before they deposit or pay in the old
 network, and paradox init takes it to the successor.
@@ -58,7 +60,7 @@ func (c walletMoveCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
-		m.Report.Stays = append(m.Report.Stays, t.findUnlisted(ctx, t.address())...)
+		m.Report.Stays = append(m.Report.Stays, t.findUnlisted(ctx, t.address(), to.Network.Mints...)...)
 		if err := c.planSessions(ctx, t, m); err != nil {
 			return err
 		}
@@ -70,7 +72,7 @@ func (c walletMoveCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
-		t.expectCost(cost, len(m.Sessions)+len(m.Parts)*(usualTransactions+2)) // It also opens and deposits.
+		t.expectCost(cost, len(m.Sessions)+len(m.Budgets)+len(m.Parts)*(usualTransactions+2)) // It opens and deposits too.
 		if err := t.approve(ctx, c.Yes, cost, func(w io.Writer) { t.showMove(w, m, cost) }); err != nil {
 			return err
 		}
@@ -187,34 +189,20 @@ func (c walletMoveCmd) planSessions(ctx context.Context, t *vaultClient, m *hold
 		named = append(named, key)
 	}
 
-	has, err := c.askNode(ctx, t)
+	has, err := t.askNode(ctx, nodeAddress{Home: c.Home, Node: c.Node}, t.address())
 	switch {
 	case err == nil:
-		return m.PlanSessions(has, named)
+		if err := m.PlanSessions(has.Wallet, named); err != nil || len(m.Parts) == 0 {
+			return err
+		}
+
+		return t.checkClosing(ctx, has, slices.DeleteFunc(budgets.Live(has.Wallet, t.a.now()), m.Ends), m.Closes)
 	case len(named) > 0:
 		return fmt.Errorf("--session: %w; without it the money moves, and paradox wallet delegate permits the key again", err)
 	}
 	m.Leave("sessions, and items that exist without a token",
 		"no node lists them (%s); --node URL names one, and paradox wallet delegate permits a key again", errorText(err))
 	return nil
-}
-
-// askNode returns what a node of the old network knows of the wallet.
-func (c walletMoveCmd) askNode(ctx context.Context, t *vaultClient) (*client.Wallet, error) {
-	node, err := nodeFlags{nodeAddress{c.Home, c.Node}, nodeTimeout}.connect(ctx, t.a)
-	if err != nil {
-		return nil, err
-	}
-	defer node.Close()
-
-	is, err := node.Network(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if is.Hash != t.file.Hash() {
-		return nil, fmt.Errorf("the node at %s belongs to %s, not to %s", node.Address(), is.Name, t.net.Name)
-	}
-	return node.Wallet(ctx, t.address())
 }
 
 // showMove describes what the wallet is about to sign.
@@ -226,6 +214,10 @@ func (t *vaultClient) showMove(w io.Writer, m *holder.Move, cost uint64) {
 	for _, s := range m.Sessions {
 		fmt.Fprintf(w, "session  %s may continue to spend up to %s until %s\n",
 			s.Key, formatAmount(s.Volume, s.Mint), formatMoment(int64(s.End)))
+	}
+
+	for _, s := range m.Budgets {
+		fmt.Fprintf(w, "ends     the budget of %s in %s\n", s.Key, m.Report.From.Name)
 	}
 
 	showStays(w, m)

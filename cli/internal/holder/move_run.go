@@ -47,7 +47,7 @@ func (m *Move) Run(ctx context.Context, note func(format string, args ...any)) e
 	}
 }
 
-// prepare opens the missing entries and moves the sessions. Sessions go before the requests: the old
+// prepare opens the missing entries, ends the budgets and moves the sessions. Both go before the requests: the old
 // network then forgets them before it releases the money, so a repeated move does not find them.
 func (m *Move) prepare(ctx context.Context) error {
 	h := m.from
@@ -58,6 +58,14 @@ func (m *Move) prepare(ctx context.Context) error {
 		}
 		m.entries[mint.Mint] = opened[h.Address()]
 		m.note("opened entry %d for %s in %s\n", m.entries[mint.Mint], mint.Symbol, m.to.Network.Name)
+	}
+
+	for _, s := range m.Budgets {
+		if err := h.Vault.DelegateBy(ctx, h.Payer, s.Mint.Mint, h.Key, s.entry, s.Delegation); err != nil {
+			return fmt.Errorf("ending the budget of %s: %w", s.Key, err)
+		}
+
+		m.note("ended the budget of %s in %s\n", s.Key, h.Network.Name)
 	}
 
 	for _, s := range m.Sessions {

@@ -181,13 +181,14 @@ func TestOnlyNamedSessionsContinueWithWhatIsLeftOfThem(t *testing.T) {
 	s.run(m)
 	must(t, s.cluster.Advance(4)) // The history has what is finalised.
 
-	for h, want := range map[*holder.Holder]uint64{s.Holder: 0, next: 40} {
+	// The old network ends both the budget and the session.
+	for h, want := range map[*holder.Holder][]uint64{s.Holder: {0, 0}, next: {40}} {
 		events, err := h.Vault.History(t.Context(), chain.Founding(h.Network), h.Address())
 		must(t, err)
 
 		events = slices.DeleteFunc(events, func(e wallet.HistoryEvent) bool { return e.What != wallet.HistoryDelegate })
-		if len(events) != 1 || events[0].Amount != want {
-			t.Errorf("%s has the delegations %+v, want one of %d", h.Network.Name, events, want)
+		if !slices.EqualFunc(events, want, func(e wallet.HistoryEvent, amount uint64) bool { return e.Amount == amount }) {
+			t.Errorf("%s has the delegations %+v, want the amounts %d", h.Network.Name, events, want)
 		}
 	}
 }
