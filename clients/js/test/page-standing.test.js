@@ -32,6 +32,26 @@ async function sessionsOnce ({ address }, passes) {
   }
 }
 
+describe('the last entry', () => {
+  test('stays open until its budget is revoked', bounded, async (t) => {
+    const [owner, key] = [await stage.counted('leaving', 1), keyOf(77).address];
+    const wish = { signer: owner.signer, mint: 'TUSD' };
+    await stage.pay(owner, shop, '0.999001'); // With its fee, that empties the entry.
+    await settles(client.setBudget({ ...wish, key, maxVolume: '5', period: 'day', payees: [shop.address] }));
+    for (const call of [client.requestClosing, client.close]) await assert.rejects(call(wish, until()), new RegExp(`revoke ${key}`));
+
+    const page = await stage.open(t, owner);
+    await page.click('#vault summary');
+    await press(page.locator('#entries'), 'Close');
+    await sees(page, '#notice-text', 'First cancel each subscription');
+    assert.equal(page.prompts, 0, 'the signatures');
+
+    await settles(client.revokeSession({ signer: owner.signer, key }));
+    await press(page.locator('#entries'), 'Close');
+    await sees(page, '#result', 'Closing requested');
+  });
+});
+
 describe('the session form', () => {
   test('opens a budget with a period and payees, and Change replaces only what was changed', bounded, async (t) => {
     const [owner, key] = [await stage.counted('owner'), keyOf(1)];

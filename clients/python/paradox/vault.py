@@ -2,12 +2,14 @@
 
 import base64
 import json
+import re
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Any
 
 from ._drafts import Move, check_draft
+from ._last_entry import refuse_stranding
 from ._node import NO_ANSWER, reading_answer
 from ._owner import Owner
 from .client import Client
@@ -24,6 +26,9 @@ _POLLS = 90
 _PAUSE = 1.0
 # For how many seconds an opening that has landed rules out another while the node does not show its entry.
 _OPENING_MEMORY = 600
+# The most decimals that a node tells of a mint.
+_MAX_DECIMALS = 18
+_ADDRESS = re.compile("[1-9A-HJ-NP-Za-km-z]{32,44}")
 _UNSIGNED = bytes(64)
 _DEPOSITED = deposited_item("")
 
@@ -40,7 +45,8 @@ class Vault:
     """Moves a wallet's money and items into the vault and out of it.
 
     Each method returns its transaction's signature once the chain has confirmed it. With `item`, `mint` is the mint of
-    a token of supply one, which has no amount, or its name in `Client.items`."""
+    a token of supply one, which has no amount, or its name in `Client.items`. To take money out, `mint` may be the
+    address of a mint that the network file lacks."""
 
     def __init__(
         self, client: Client, key: Keypair, *, fee_payer: FeePayer | None = None, max_priority_fee: int = 100_000
@@ -71,8 +77,8 @@ class Vault:
 
     def ready(self, mint: str, *, item: bool = False) -> bool:
         """Reports whether the node says that what was requested can be withdrawn, or the entry closed."""
-        told = self._client._ask(f"/api/vault/wallets/{self._key.address}{'/items' if item else ''}")
-        key = mint.removeprefix(_DEPOSITED) if item else self._client.network.mint(mint).mint
+        key = mint.removeprefix(_DEPOSITED) if item else self._mint_to_leave(mint).mint
+        told = self._client._ask(f"/api/vault/wallets/{self._key.address}{'/items' if item else f'?mint={key}'}")
         with reading_answer():
             own = [held for held in told["items" if item else "mints"] if held["mint"] == key]
             return any(held.get(part, {}).get("ready") for held in own for part in ("withdrawal", "entry"))
@@ -82,12 +88,31 @@ class Vault:
         return self._make(self._move("withdraw", mint, item=item))
 
     def request_closing(self, mint: str) -> str:
-        """Requests everything. Once that is `ready`, withdraw what the entry holds, and close it."""
-        return self._make(replace(self._move("request", mint), amount=_EVERYTHING))
+        """Requests everything. Once that is `ready`, withdraw what the entry holds, and close it.
+
+        Like `close`, it refuses the wallet's last entry while a synced node lists a standing session."""
+        move = replace(self._move("request", mint), amount=_EVERYTHING)
+        refuse_stranding(self._client, self._key.address, base58(move.mint))
+        return self._make(move)
 
     def close(self, mint: str) -> str:
         """Closes the empty entry. Its rent goes back to the key that paid it."""
-        return self._make(self._move("close", mint))
+        move = self._move("close", mint)
+        refuse_stranding(self._client, self._key.address, base58(move.mint))
+        return self._make(move)
+
+    def _mint_to_leave(self, name: str) -> Mint:
+        """Returns the mint of an existing entry. For an address that the file lacks, it uses the node's decimals.
+
+        False decimals can only change how much goes to the wallet's own token account."""
+        network = self._client.network
+        if _ADDRESS.fullmatch(name) and all(m.mint != name for m in network.mints):
+            told = self._client._ask(f"/api/vault/wallets/{self._key.address}?mint={name}")
+            with reading_answer():
+                for held in told["mints"]:
+                    if held["mint"] == name and held.get("decimals") in range(_MAX_DECIMALS + 1):
+                        return Mint(name, name, int(held["decimals"]))
+        return network.mint(name)
 
     def _move(self, name: str, mint: str, amount: str | None = None, item: bool = False) -> Move:
         units = 0
@@ -96,7 +121,7 @@ class Vault:
                 raise TransactionError(f"an item moves whole, so its {name} cannot have the amount {amount!r}")
             mint = mint.removeprefix(_DEPOSITED)
         else:
-            known = self._client.network.mint(mint)
+            known = self._client.network.mint(mint) if name in ("open", "deposit") else self._mint_to_leave(mint)
             mint, units = known.mint, 0 if amount is None else base_units(amount, known.decimals)
         payer = unbase58(self._sponsor.address, 32) if self._sponsor else self._key.public
         return Move(name, self._key.public, payer, unbase58(mint, 32), item, 0, units, self._max_priority_fee)

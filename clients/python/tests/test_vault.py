@@ -12,7 +12,7 @@ from unittest import mock
 from paradox import Client, FeePayer, Keypair, TransactionError, TransactionUncertainError, Vault, parse_network
 from paradox._drafts import Move, check_draft
 from paradox.encoding import base58, unbase58
-from paradox.errors import EncodingError
+from paradox.errors import EncodingError, IntentError, NodeError
 
 VECTORS = Path(__file__).resolve().parents[3] / "docs/spec/vectors"
 FILE = parse_network(json.dumps(json.loads((VECTORS / "network.json").read_text())["file"]))
@@ -33,6 +33,50 @@ def cosign(transaction):
 
 def refuse(_):
     raise OSError("no budget")
+
+
+class WaysOut(unittest.TestCase):
+    def vault(self, answers):
+        """Returns a vault whose node has these answers by path, and notes each draft's body in self.drafts."""
+        self.drafts = []
+
+        def ask(path, body=None):
+            if body:
+                self.drafts.append(json.loads(body))
+                raise NodeError(422, "refused", "no draft")
+            return answers[path.partition("?")[0].removesuffix("/" + PLAYER.address)]
+
+        client = Client("http://node.test", FILE)
+        self.enterContext(mock.patch.object(client, "_ask", ask))
+        return Vault(client, PLAYER)
+
+    def test_a_mint_that_the_file_lacks_can_only_be_taken_out(self):
+        held = {"mint": STRANGER.address, "decimals": 2, "withdrawal": {"ready": True}}
+        vault = self.vault({"/api/vault/wallets": {"mints": [held]}})
+
+        self.assertTrue(vault.ready(STRANGER.address))
+        self.assertRaises(NodeError, vault.request, STRANGER.address, "1.5")
+        self.assertRaises(IntentError, vault.request, SPONSOR.address, "1.5")
+        self.assertRaises(IntentError, vault.deposit, STRANGER.address, "1.5")
+        self.assertEqual([(d["mint"], d["amount"]) for d in self.drafts], [(STRANGER.address, "150")])
+
+    def test_the_last_entry_stays_open_while_a_standing_session_lives(self):
+        mint, session = CASES["deposit"]["draft"]["mint"], {"key": STRANGER.address, "expires": 2**40}
+        last = {
+            "/api/wallets": {"standing_sessions": [session]},
+            "/api/status": {"synced": True},
+            "/api/vault/wallets": {"mints": [{"mint": mint, "entry": {}}, {"mint": "B", "entry": {"closing": True}}]},
+        }
+        for close in (Vault.request_closing, Vault.close):
+            self.assertRaisesRegex(TransactionError, f"revoke {STRANGER.address}", close, self.vault(last), mint)
+            self.assertEqual(self.drafts, [])
+
+        for change in (
+            {"/api/status": {"synced": False}},
+            {"/api/wallets": {"standing_sessions": [session | {"revoke": "confirmed"}]}},
+            {"/api/vault/wallets": {"mints": [{"mint": "B", "entry": {}}]}},
+        ):
+            self.assertRaisesRegex(NodeError, "no draft", self.vault(last | change).request_closing, mint)
 
 
 class Drafts(unittest.TestCase):

@@ -25,7 +25,7 @@ const onChain = () => funds?.mints.flatMap(({ mint, entry }) => (entry ? [{ mint
 function drawTile(mint, amount, more) {
   const { symbol, decimals } = mintNamed(mint);
   const figure = make("p", "big", formatDecimal(amount, decimals));
-  return make("div", "tile", make("h3", "", symbol), figure, make("p", "more", more));
+  return make("div", "tile", make("h3", symbol === mint ? "mono" : "", symbol), figure, make("p", "more", more));
 }
 
 /** @param {Entry} entry */
@@ -65,7 +65,7 @@ function draw() {
     ? onChain().map(({ mint, holds }) => drawTile(mint, holds, "in the vault on Solana"))
     : state?.entries.map(drawCounted);
   showRows(at("balances"), tiles ?? []);
-  at("unlisted").hidden = !isBehind || !canTransact();
+  at("unlisted").hidden = at("other-mint").hidden = !isBehind || !canTransact();
   at("funds-more").textContent =
     signer && !canTransact()
       ? "This wallet cannot sign transactions here. Deposit and withdraw on the command line: paradox wallet."

@@ -102,8 +102,14 @@ export async function showSuccessor() {
  */
 export const storageKey = (what) => `paradox:${what}:${client.network.hash}`;
 
+/**
+ * The mints that the network file lacks, and in which an account has had an entry, by their addresses.
+ * @type {Map<string, import("./paradox.js").Mint>}
+ */
+export const unlistedMints = new Map();
+
 /** @param {string} name is the symbol or the key of a mint. */
-export const mintNamed = (name) => mintOf(client.network, name);
+export const mintNamed = (name) => unlistedMints.get(name) ?? mintOf(client.network, name);
 
 /**
  * Formats base units, such as "1.5 TUSD".

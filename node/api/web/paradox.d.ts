@@ -11,6 +11,7 @@ export {
   PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, PARADOX_ERROR__CLIENT__BID, PARADOX_ERROR__CLIENT__UNFINISHED,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__REFUSED,
   PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
+  PARADOX_ERROR__CLIENT__INVALID_CONFIG,
   createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, maxStandingLife, mintOf, networkHash,
   parseAmount, parseIntentText, parseKey, parseNetworkFile, periodAt, splitItem, wrappedSol,
 } from '../../../clients/js/packages/core/dist/index.js';

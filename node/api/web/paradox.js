@@ -5642,7 +5642,8 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   if (renew !== void 0 && !instruction(call.program, requestOf(call, renew), wallet2, ...call.accounts.slice(1, 4))(renewal)) {
     return "it does not end with the new request";
   }
-  const programs = item ? [false, true] : [file.mints.find((m) => m.mint === mint)?.token2022];
+  const listed = file.mints.find((m) => m.mint === mint);
+  const programs = item || !listed && expected.move === "withdraw" ? [false, true] : [listed?.token2022];
   const own = programs.map((token2022) => associatedTokenAccount(wallet2, mint, token2022));
   const [before, after] = [others.slice(0, at), others.slice(at + 1)];
   const fits2 = ([first, last]) => wrappings(expected).some(([wraps, unwraps]) => matches(before, [...wraps, ...first]) && matches(after, [...last, ...unwraps]));
@@ -12535,6 +12536,26 @@ async function checkDecimals(file, nodes, mint, signal) {
   }
 }
 
+// packages/client/dist/lastentry.js
+async function refuseStranding({ clock }, nodes, { wallet: wallet2, mint }, signal) {
+  const lives = (s) => s.number("expires") * 1e3 > clock.now() && s.raw("revoke") !== "confirmed";
+  const stays = (m) => m.text("mint") !== mint && m.has("entry") && m.object("entry").raw("closing") !== true;
+  const strandedKeys = async () => {
+    const { node, keys: keys2 } = await nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => ({
+      node: a.node,
+      keys: [...a.objects("standing_sessions"), ...a.objects("pending_standing_sessions")].filter(lives).map((s) => s.key("key"))
+    }));
+    const isStranded = keys2.length > 0 && await nodes.ask({ path: "/api/status", only: node, signal }, (a) => a.raw("synced") === true) && !await nodes.ask({ path: `/api/vault/wallets/${wallet2}`, signal }, (a) => a.objects("mints").some(stays));
+    return isStranded ? [...new Set(keys2)] : [];
+  };
+  const keys = await strandedKeys().catch(() => []);
+  throwIfAborted2(signal);
+  if (keys.length > 0) {
+    const cause = "this is the last entry, and without it the wallet could not revoke its standing sessions";
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "entry", detail: `${cause}. First revoke ${keys.join(" and ")}` });
+  }
+}
+
 // packages/client/dist/relay.js
 var patience2 = 9e4;
 var resendEvery = 2e3;
@@ -12702,6 +12723,7 @@ async function cosign(feePayer, signed, wait, signal) {
 
 // packages/client/dist/vault.js
 var defaultMaxPriorityFee = 100000n;
+var maxDecimals = 18;
 var patience3 = 9e4;
 var openingMemory = 6e5;
 var openLanes = 4;
@@ -12717,10 +12739,12 @@ var staleAfter = 140;
 var json = "application/json";
 var asBytes = (text3) => Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
 var bodyOf = (value) => new TextEncoder().encode(JSON.stringify(value));
-async function fetchVaultWallet(nodes, key, signal) {
-  return nodes.ask({ path: `/api/vault/wallets/${key}`, signal }, (a) => ({
+async function fetchVaultWallet(network, nodes, key, mint, signal) {
+  const isUnlisted = (m) => lacksMint(network, m.key("mint"));
+  return nodes.ask({ path: fundsPath(key, mint), signal }, (a) => ({
     lamports: a.amount("lamports"),
-    mints: a.objects("mints").map((m) => ({ mint: m.key("mint"), symbol: m.text("symbol"), tokens: m.amount("tokens"), entry: readEntry(m), withdrawal: readWithdrawal(m) })),
+    mints: a.objects("mints").filter((m) => !isUnlisted(m)).map(readFunds),
+    unlisted: a.objects("mints").filter((m) => isUnlisted(m) && m.has("entry") && m.has("decimals")).map(readUnlisted),
     ...a.raw("of_vault") === true && { ofVault: true },
     ...a.raw("of_multisig") === true && { ofMultisig: true },
     ...a.has("multisig_vault") && isSquadsVault(a.key("multisig_vault"), key) && { multisigVault: a.key("multisig_vault") },
@@ -12730,6 +12754,13 @@ async function fetchVaultWallet(nodes, key, signal) {
 async function fetchVaultItems(nodes, key, signal) {
   return nodes.ask({ path: `/api/vault/wallets/${key}/items`, signal }, (a) => a.objects("items").map((i) => ({ mint: i.key("mint"), item: i.text("item"), name: i.textOr("name", ""), inVault: i.raw("in_vault") === true, withdrawal: readWithdrawal(i) })));
 }
+function fundsPath(wallet2, mint) {
+  return `/api/vault/wallets/${wallet2}${mint === void 0 ? "" : `?mint=${mint}`}`;
+}
+function readFunds(m) {
+  return { mint: m.key("mint"), symbol: m.text("symbol"), tokens: m.amount("tokens"), entry: readEntry(m), withdrawal: readWithdrawal(m) };
+}
+var readUnlisted = (m) => ({ ...readFunds(m), symbol: m.key("mint"), decimals: Math.min(m.number("decimals"), maxDecimals) });
 function readEntry(of) {
   if (!of.has("entry")) {
     return void 0;
@@ -12796,7 +12827,10 @@ var Vault = class {
   }
   /** Makes a move and gives the transaction's signature once the chain has confirmed it. A first deposit has the wallet sign twice: it opens the entry first. */
   async make(move, wish, signal) {
-    const expected = this.expected(move, wish);
+    const expected = await this.expected(move, wish, signal);
+    if (move === "close" || move === "request" && expected.amount === everything) {
+      await refuseStranding(this.settings, this.nodes, expected, signal);
+    }
     let opened = false;
     const next = async () => {
       const made2 = await this.next(expected, signal);
@@ -12867,7 +12901,8 @@ var Vault = class {
       return made;
     }
     for (let waited = 0; ; waited += heldUpPause) {
-      const funds = (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint);
+      const { mints, unlisted } = await fetchVaultWallet(this.settings.network, this.nodes, wallet2, mint, signal);
+      const funds = [...mints, ...unlisted].find((m) => m.mint === mint);
       const earlier = funds?.withdrawal;
       if (requested && !showsRequest(funds, requested)) {
         if (staleFor >= staleWait) {
@@ -12893,15 +12928,27 @@ var Vault = class {
       return requested === standing;
     }
     const shows = (a) => a.objects("mints").some((m) => m.text("mint") === mint && readEntry(m)?.receiveOnly);
-    return (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, shows)).some((t) => t.answer);
+    return (await this.nodes.askAll({ path: fundsPath(wallet2, mint), signal }, shows)).some((t) => t.answer);
   }
-  expected(move, wish) {
+  /**
+   * Returns the mint of a move. To take out a mint that the file lacks, it uses a node's decimals. False ones can only
+   * change how much goes to the wallet's own token account.
+   */
+  async mintToMove(move, { signer, mint }, signal) {
+    const { network } = this.settings;
+    if (move === "deposit" || !lacksMint(network, mint)) {
+      return mintOf(network, mint);
+    }
+    const { unlisted } = await fetchVaultWallet(network, this.nodes, signer.address, parseKey(mint), signal);
+    return unlisted.find((held) => held.mint === mint) ?? mintOf(network, mint);
+  }
+  async expected(move, wish, signal) {
     checkWish(this.settings, wish, ["feePayer", "maxPriorityFee"]);
     const wallet2 = wish.signer.address;
     if ("item" in wish) {
       return { ...allowance(wish), move, wallet: wallet2, mint: parseKey(wish.item.replace(/^1{32}\//, "")), item: true };
     }
-    const mint = mintOf(this.settings.network, wish.mint);
+    const mint = await this.mintToMove(move, wish, signal);
     const { amount } = wish;
     if (amount === void 0 && (move === "deposit" || move === "request")) {
       throw wrongArgument("amount", "it is missing");
@@ -12994,7 +13041,7 @@ var Vault = class {
   /** Returns what the chain shows each node as requested from the entry of a draft. */
   async requestedOnChain({ wallet: wallet2, mint }, signal) {
     const read = (a) => a.objects("mints").filter((m) => m.text("mint") === mint).map((m) => readEntry(m)?.receiveOnly ? standing : readWithdrawal(m)?.amount ?? 0n);
-    const told = await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, read).catch(() => []);
+    const told = await this.nodes.askAll({ path: fundsPath(wallet2, mint), signal }, read).catch(() => []);
     throwIfAborted2(signal);
     return told.flatMap((t) => t.answer);
   }
@@ -14024,10 +14071,7 @@ function createParadoxClient(config) {
     hasEntry: (key, mint, options) => vault.hasEntry(parseKey(key), mint, options?.signal),
     openEntry: (w, options) => vault.open(w, options?.signal),
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
-    vaultWallet: async (key, options) => {
-      const funds = await fetchVaultWallet(nodes, parseKey(key), options?.signal);
-      return { ...funds, mints: funds.mints.filter(({ mint }) => !lacksMint(settings.network, mint)) };
-    },
+    vaultWallet: async (key, { mint, signal } = {}) => fetchVaultWallet(settings.network, nodes, parseKey(key), mint === void 0 ? void 0 : parseKey(mint), signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
     status: (id, options) => show2(watch(id), options ?? {}),
     follow: (id, options) => follower.follow(watch(id), options ?? {}),
@@ -15571,6 +15615,7 @@ function addBorder(input, border = 1) {
 export {
   PARADOX_ERROR__CLIENT__BID,
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE,
+  PARADOX_ERROR__CLIENT__INVALID_CONFIG,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST,
   PARADOX_ERROR__CLIENT__MALFORMED_ANSWER,
   PARADOX_ERROR__CLIENT__NODE_LIED,

@@ -17,7 +17,7 @@ import { button } from "./controls.js";
 import { at, plain } from "./dom.js";
 import { describeMove } from "./moves.js";
 import { tokenNames } from "./names.js";
-import { client, mintNamed } from "./network.js";
+import { client, mintNamed, unlistedMints } from "./network.js";
 import { attempt, explain, report } from "./notice.js";
 import { wrappedSol } from "./paradox.js";
 import { poll } from "./poll.js";
@@ -48,15 +48,21 @@ const listeners = [];
  */
 export const onVault = (listener) => listeners.push(listener);
 
-/** Reads what the connected account has on chain now. */
-export async function readVault() {
+/** The address of a mint that the person has entered because the node did not find it. @type {string | undefined} */
+let entered;
+
+/** Reads what the connected account has on chain now. Its `mints` include those that the network file lacks. */
+export async function readVault(mint = entered) {
   const { address } = connected();
-  const [wallet, items] = await Promise.all([
-    client.vaultWallet(address),
+  entered = mint;
+  const [read, items] = await Promise.all([
+    client.vaultWallet(address, { mint }),
     client.vaultItems(address).catch(() => tokens), // some endpoints refuse to list tokens, and money must still move
   ]);
   if (signer?.address !== address) throw new Error("Another account is connected now. Check it, and try again.");
 
+  const wallet = { ...read, mints: [...read.mints, ...read.unlisted] };
+  for (const held of read.unlisted) unlistedMints.set(held.mint, held);
   [funds, tokens] = [wallet, items];
   at("vault-stale").hidden = true;
   for (const { item, name } of items) tokenNames.set(item, name);

@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 
 import { connectWallet, createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { readKeypairFile } from '@phantom-paradox/client/node';
+import { PARADOX_ERROR__NETWORK__UNKNOWN_MINT, isParadoxError } from '@phantom-paradox/core';
 
 import { walletOf } from '../../packages/client/test/devices.js';
 import { binary, deadline, launch } from '../network.js';
@@ -24,7 +25,7 @@ const runOldNode = runNode.replace('--home own', '--home old');
 const run = promisify(execFile);
 const pageEntries = 1024;
 
-let net, chain, memberKey, early, late, last, returning, debtor, other, buyer, bought;
+let net, chain, memberKey, early, late, last, returning, debtor, other, buyer, bought, saver, added;
 
 /** Runs a step of testdata/vault.go. */
 function changeVault (step, number) {
@@ -64,6 +65,11 @@ before(async () => {
   const price = { mint: 'TUSD', amount: '1' };
   const { id } = await client.ask({ signer: shop.signer, item: `${'1'.repeat(32)}/${bought}`, ...price, reference: crypto.randomUUID() });
   await client.waitFor(await client.buy({ signer: buyer.signer, ask: id, ...price }), 'settled', until());
+
+  await net.paradox('testnet', 'amend', '--home', net.home, '--test-mint', 'EURC');
+  added = JSON.parse(readFileSync(join(net.home, 'network.json'), 'utf8')).amendments[0].mint.mint;
+  saver = await net.fundedWallet('saver');
+  await net.paradox('deposit', '50', 'EURC', '--key', saver.file, '--yes');
 
   debtor = await net.fundedWallet('debtor', 30);
   last = await net.fundedWallet('last');
@@ -107,6 +113,44 @@ for (const [name, owner] of Object.entries({ before: () => early, after: () => l
     assert.equal(await outside() - had, 110_000_000n);
   });
 }
+
+test("an owner withdraws an added mint, which the node's rules lack", bounded, async (t) => {
+  const { page, client } = await openOwnNode(t, saver);
+  await sees(page, '#balances .tile', `${added}50`);
+  await picture(page, 'exit-added');
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), phone.viewport.width, 'the width');
+  assert.equal(await page.innerText('#balances h3'), added);
+
+  const held = async () => (await client.vaultWallet(saver.signer.address, until())).unlisted[0];
+  const had = (await held()).tokens;
+  await page.click('#vault summary');
+  await page.selectOption('#move [name=mint]', added);
+  await move(page, 'Deposit', '1');
+  await sees(page, '#notice-text', 'you can only withdraw it');
+  await withdraw(page, '20');
+
+  const wish = { signer: saver.signer, mint: added }; // The client has the founders' file.
+  await assert.rejects(client.deposit({ ...wish, amount: '1' }, until()), (error) => isParadoxError(error, PARADOX_ERROR__NETWORK__UNKNOWN_MINT));
+  await client.requestWithdrawal({ ...wish, amount: '2.5' }, until());
+  await page.reload();
+  await sees(page, '#withdrawals', 'can be taken now');
+  await client.withdraw(wish, until());
+  assert.equal((await held()).tokens - had, 22_500_000n);
+});
+
+test('an owner enters the address of an added mint if the endpoint lists no purses', bounded, async (t) => {
+  const endpoint = await startEndpoint(t, net.file.rpc[0], { getProgramAccounts: { error: { code: -32601, message: 'Method not found' } } });
+  const { page } = await openOwnNode(t, saver, `--chain-rpc ${endpoint}`);
+  await page.click('#other-mint summary');
+  await page.fill('#other-mint input', late.signer.address);
+  await press(page, 'Find it');
+  await sees(page, '#mistake', 'no entry of this token');
+
+  await page.fill('#other-mint input', added);
+  await press(page, 'Find it');
+  await sees(page, '#balances .tile', added);
+  await withdraw(page, '1');
+});
 
 test('an owner withdraws an item', bounded, async (t) => {
   const { page } = await openOwnNode(t, late);
