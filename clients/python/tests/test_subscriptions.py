@@ -465,6 +465,21 @@ class Charges(WithBudgets):
                 self.assertRaisesRegex(error, cause, self.charge)
         self.want(10, 10)
 
+    def test_a_node_that_is_behind_cannot_show_that_nobody_has_given_an_approval(self) -> None:
+        self.node.behind, self.node.is_stuck = self.book, True
+        self.assertRaisesRegex(NodeError, "not_ready", self.charge)
+
+    def test_a_node_that_has_deleted_the_first_approval_and_its_payment_stops_a_lost_outbox(self) -> None:
+        self.approve()
+        self.charge()
+        self.revoke(self.key)
+        self.node.prune()
+        self.approve()
+
+        self.lose()
+        self.assertRaisesRegex(NodeError, "pruned", self.charge)
+        self.want(10)
+
     def test_deleted_heights_stop_no_customer_whose_payments_the_outbox_has(self) -> None:
         self.node.prune()
         self.approve()

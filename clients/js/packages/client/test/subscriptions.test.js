@@ -303,6 +303,25 @@ test('a subscription without a stored identity gets one at its next charge, with
   await assert.rejects(charge({ ...plan, id: 'films' }), conflict);
 });
 
+test('a node that is behind cannot show that nobody has given an approval', async () => {
+  const { charge, ledger } = setup();
+  ledger.isBehind = true;
+  await assert.rejects(charge(), /not_ready/);
+});
+
+test('a lost outbox pays nothing if the node has deleted the first approval and its payment', async () => {
+  const { approve, revoke, charge, worker, books, ledger } = setup();
+  await approve();
+  await charge();
+  await revoke();
+  ledger.first = ledger.height + 1;
+  await approve();
+
+  const lost = worker(undefined, createMemoryStore());
+  await assert.rejects(lost.charge('customer 7', plan), { code: core.PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE });
+  assert.deepEqual(books(), ['10 01-01 02-01']);
+});
+
 test('a call that finds no payment and makes none stores nothing', async () => {
   const { approve, charge, store, ledger } = setup();
   assert.equal(await charge(), 'waiting approval');
