@@ -89,7 +89,8 @@ func (n *payingNetwork) testBudget(t *testing.T) {
 	refusal := []string{"would let it pay anyone", "session revoke " + agent.address}
 	n.says(t, 1, refusal, "wallet", "delegate", agent.address, "5", "TUSD", "-y")
 	n.says(t, 1, refusal, "wallet", "delegate", agent.address, "5", "TUSD", "--for", n.treasury.String())
-	n.says(t, 0, []string{"nothing was sent"}, "wallet", "delegate", agent.address, "0", "TUSD", "--for", n.treasury.String())
+	n.says(t, 0, []string{"nothing was sent"},
+		"wallet", "delegate", agent.address, "0", "TUSD", "--for", n.treasury.String())
 
 	n.must("session", "revoke", agent.address, "--wait=settled", "-y")
 	n.says(t, 0, []string{"actions: cancel"}, agent.opens("5", "--wait=settled")...)

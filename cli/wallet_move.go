@@ -72,7 +72,9 @@ func (c walletMoveCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
-		t.expectCost(cost, len(m.Sessions)+len(m.Budgets)+len(m.Parts)*(usualTransactions+2)) // It opens and deposits too.
+
+		delegations := len(m.Sessions) + len(m.Budgets)
+		t.expectCost(cost, delegations+len(m.Parts)*(usualTransactions+2)) // It also opens and deposits.
 		if err := t.approve(ctx, c.Yes, cost, func(w io.Writer) { t.showMove(w, m, cost) }); err != nil {
 			return err
 		}

@@ -187,7 +187,9 @@ func TestOnlyNamedSessionsContinueWithWhatIsLeftOfThem(t *testing.T) {
 		must(t, err)
 
 		events = slices.DeleteFunc(events, func(e wallet.HistoryEvent) bool { return e.What != wallet.HistoryDelegate })
-		if !slices.EqualFunc(events, want, func(e wallet.HistoryEvent, amount uint64) bool { return e.Amount == amount }) {
+		hasAmount := func(e wallet.HistoryEvent, amount uint64) bool { return e.Amount == amount }
+
+		if !slices.EqualFunc(events, want, hasAmount) {
 			t.Errorf("%s has the delegations %+v, want the amounts %d", h.Network.Name, events, want)
 		}
 	}
