@@ -18,7 +18,7 @@ before(async () => {
 }, bounded);
 after(() => stage?.stop(), bounded);
 
-const plan = { mint: 'TUSD', amount: '10', per: 'month' };
+const plan = { id: 'news', mint: 'TUSD', amount: '10', per: 'month' };
 const keyOf = (seed) => createKeypairSigner(new Uint8Array(32).fill(seed));
 const keyIn = (link) => /key=(\w+)/.exec(link)[1];
 const settles = async (sending) => client.waitFor(await sending, 'settled', until());
@@ -31,6 +31,26 @@ async function sessionsOnce ({ address }, passes) {
     if (listed.every(({ confirmed }) => !confirmed) && passes(listed)) return listed;
   }
 }
+
+describe('the last entry', () => {
+  test('stays open until its budget is revoked', bounded, async (t) => {
+    const [owner, key] = [await stage.counted('leaving', 1), keyOf(77).address];
+    const wish = { signer: owner.signer, mint: 'TUSD' };
+    await stage.pay(owner, shop, '0.999001'); // With its fee, that empties the entry.
+    await settles(client.setBudget({ ...wish, key, maxVolume: '5', period: 'day', payees: [shop.address] }));
+    for (const call of [client.requestClosing, client.close]) await assert.rejects(call(wish, until()), new RegExp(`revoke ${key}`));
+
+    const page = await stage.open(t, owner);
+    await page.click('#vault summary');
+    await press(page.locator('#entries'), 'Close');
+    await sees(page, '#notice-text', 'First cancel each subscription');
+    assert.equal(page.prompts, 0, 'the signatures');
+
+    await settles(client.revokeSession({ signer: owner.signer, key }));
+    await press(page.locator('#entries'), 'Close');
+    await sees(page, '#result', 'Closing requested');
+  });
+});
 
 describe('the session form', () => {
   test('opens a budget with a period and payees, and Change replaces only what was changed', bounded, async (t) => {

@@ -5860,7 +5860,8 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   if (renew !== void 0 && !instruction(call.program, requestOf(call, renew), wallet2, ...call.accounts.slice(1, 4))(renewal)) {
     return "it does not end with the new request";
   }
-  const programs = item ? [false, true] : [file.mints.find((m) => m.mint === mint)?.token2022];
+  const listed = file.mints.find((m) => m.mint === mint);
+  const programs = item || !listed && expected.move === "withdraw" ? [false, true] : [listed?.token2022];
   const own = programs.map((token2022) => associatedTokenAccount(wallet2, mint, token2022));
   const [before, after] = [others.slice(0, at), others.slice(at + 1)];
   const fits2 = ([first, last]) => wrappings(expected).some(([wraps, unwraps]) => matches(before, [...wraps, ...first]) && matches(after, [...last, ...unwraps]));
@@ -8642,6 +8643,7 @@ function askNonces(nodes, from, signer, signal, first = "", only = "") {
 }
 var isFree = ({ floor, next, taken }, nonce) => next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
 var isUnused = ({ floor, next, taken }) => floor === 0n && next === 1n && taken.size === 0;
+var latestIn = ({ floor, next, taken }) => [next === 0n ? floor + nonceWindow : next - 1n, ...taken].filter((nonce) => nonce > 0n);
 function freeIn(views, votes, most = Infinity) {
   for (const { floor, next } of [...views].sort((a, b) => Number(a.floor - b.floor))) {
     const free = [];
@@ -8672,7 +8674,8 @@ async function agreedNonces(nodes, from, signer, signal, doubted, most, isBrief 
       agreed2 = freeIn(views, votes);
     }
   }
-  return { floor: first.floor, free: [], ...agreed2, second, isUnused: isUnused(first) && isUnused(second ?? first) };
+  const latest = [...new Set([first, second ?? first].flatMap(latestIn))];
+  return { floor: first.floor, free: [], ...agreed2, second, latest, isUnused: isUnused(first) && isUnused(second ?? first) };
 }
 var Nonces = class {
   settings;
@@ -8812,6 +8815,14 @@ var Nonces = class {
   floorOf(from, signer) {
     return this.windows.get(`${from} ${signer}`)?.floor;
   }
+  /** Returns the latest nonces that a key had used when it last took one. */
+  latestOf(from, signer) {
+    return this.windows.get(`${from} ${signer}`)?.latest ?? [];
+  }
+  /** Asks the nodes for the latest nonces that a key has used. */
+  async fetchLatest(from, signer, signal) {
+    return (await agreedNonces(this.nodes, from, signer, signal, false, 1)).latest;
+  }
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
   choose(name, { floor, free, claims, shared, uses, isShort }, plan) {
     if (shared !== void 0) {
@@ -8878,7 +8889,7 @@ var Nonces = class {
     const { calls } = this;
     const past = await this.time.now(signal) - margin;
     const refused2 = this.refused.get(`${from} ${signer}`) ?? /* @__PURE__ */ new Map();
-    const { floor, free: offered, second, isUnused: isUnused2 } = await agreedNonces(this.nodes, from, signer, signal, doubted, most + refused2.size);
+    const { floor, free: offered, second, isUnused: isUnused2, latest } = await agreedNonces(this.nodes, from, signer, signal, doubted, most + refused2.size);
     refused2.forEach((expires, nonce) => (nonce <= floor || expires < past) && refused2.delete(nonce));
     const free = most === Infinity ? offered : shortlist(offered, refused2, most);
     const isShort = free.length === most || free.length < offered.length;
@@ -8891,7 +8902,7 @@ var Nonces = class {
     const claims = /* @__PURE__ */ new Map();
     if (shared !== void 0) {
       const held = await shared.window(from, signer, free, past + margin);
-      return { calls, uses, doubted, isHasty, isShort, isUnused: isUnused2, knowsKey: held.knowsKey, floor, free, claims, unfinished: [], shared: held };
+      return { calls, uses, doubted, isHasty, isShort, isUnused: isUnused2, latest, knowsKey: held.knowsKey, floor, free, claims, unfinished: [], shared: held };
     }
     const keyTag = nonceTag(from, signer, "");
     const records = await store.active(free.map((nonce) => keyTag + nonce));
@@ -8918,7 +8929,7 @@ var Nonces = class {
     const unfinished = records.filter(isUnfinished);
     const left = this.settings.turns.unstored.size > 0 ? free.filter((nonce) => !isSentElsewhere(nonce)) : free;
     const knowsKey = await marks2?.knows(from, signer) ?? true;
-    return { calls, uses, doubted, isHasty, isShort, isUnused: isUnused2, knowsKey, floor, free: left, claims, unfinished };
+    return { calls, uses, doubted, isHasty, isShort, isUnused: isUnused2, latest, knowsKey, floor, free: left, claims, unfinished };
   }
 };
 function shortlist(free, refused2, most) {
@@ -8986,6 +8997,26 @@ async function checkDecimals(file, nodes, mint, signal) {
     const cause = `the nodes do not confirm the mint ${mint} with the file's ${added.decimals} decimals`;
     const detail = `${cause}; get the file again with \`paradox network update\``;
     throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "network", detail });
+  }
+}
+
+// packages/client/dist/lastentry.js
+async function refuseStranding({ clock }, nodes, { wallet: wallet2, mint }, signal) {
+  const lives = (s) => s.number("expires") * 1e3 > clock.now() && s.raw("revoke") !== "confirmed";
+  const stays = (m) => m.text("mint") !== mint && m.has("entry") && m.object("entry").raw("closing") !== true;
+  const strandedKeys = async () => {
+    const { node, keys: keys2 } = await nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => ({
+      node: a.node,
+      keys: [...a.objects("standing_sessions"), ...a.objects("pending_standing_sessions")].filter(lives).map((s) => s.key("key"))
+    }));
+    const isStranded = keys2.length > 0 && await nodes.ask({ path: "/api/status", only: node, signal }, (a) => a.raw("synced") === true) && !await nodes.ask({ path: `/api/vault/wallets/${wallet2}`, signal }, (a) => a.objects("mints").some(stays));
+    return isStranded ? [...new Set(keys2)] : [];
+  };
+  const keys = await strandedKeys().catch(() => []);
+  throwIfAborted2(signal);
+  if (keys.length > 0) {
+    const cause = "this is the last entry, and without it the wallet could not revoke its standing sessions";
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "entry", detail: `${cause}. First revoke ${keys.join(" and ")}` });
   }
 }
 
@@ -9156,6 +9187,7 @@ async function cosign(feePayer, signed, wait, signal) {
 
 // packages/client/dist/vault.js
 var defaultMaxPriorityFee = 100000n;
+var maxDecimals = 18;
 var patience2 = 9e4;
 var openingMemory = 6e5;
 var openLanes = 4;
@@ -9171,10 +9203,12 @@ var staleAfter = 140;
 var json = "application/json";
 var asBytes = (text3) => Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
 var bodyOf = (value) => new TextEncoder().encode(JSON.stringify(value));
-async function fetchVaultWallet(nodes, key, signal) {
-  return nodes.ask({ path: `/api/vault/wallets/${key}`, signal }, (a) => ({
+async function fetchVaultWallet(network, nodes, key, mint, signal) {
+  const isUnlisted = (m) => lacksMint(network, m.key("mint"));
+  return nodes.ask({ path: fundsPath(key, mint), signal }, (a) => ({
     lamports: a.amount("lamports"),
-    mints: a.objects("mints").map((m) => ({ mint: m.key("mint"), symbol: m.text("symbol"), tokens: m.amount("tokens"), entry: readEntry(m), withdrawal: readWithdrawal(m) })),
+    mints: a.objects("mints").filter((m) => !isUnlisted(m)).map(readFunds),
+    unlisted: a.objects("mints").filter((m) => isUnlisted(m) && m.has("entry") && m.has("decimals")).map(readUnlisted),
     ...a.raw("of_vault") === true && { ofVault: true },
     ...a.raw("of_multisig") === true && { ofMultisig: true },
     ...a.has("multisig_vault") && isSquadsVault(a.key("multisig_vault"), key) && { multisigVault: a.key("multisig_vault") },
@@ -9184,6 +9218,13 @@ async function fetchVaultWallet(nodes, key, signal) {
 async function fetchVaultItems(nodes, key, signal) {
   return nodes.ask({ path: `/api/vault/wallets/${key}/items`, signal }, (a) => a.objects("items").map((i) => ({ mint: i.key("mint"), item: i.text("item"), name: i.textOr("name", ""), inVault: i.raw("in_vault") === true, withdrawal: readWithdrawal(i) })));
 }
+function fundsPath(wallet2, mint) {
+  return `/api/vault/wallets/${wallet2}${mint === void 0 ? "" : `?mint=${mint}`}`;
+}
+function readFunds(m) {
+  return { mint: m.key("mint"), symbol: m.text("symbol"), tokens: m.amount("tokens"), entry: readEntry(m), withdrawal: readWithdrawal(m) };
+}
+var readUnlisted = (m) => ({ ...readFunds(m), symbol: m.key("mint"), decimals: Math.min(m.number("decimals"), maxDecimals) });
 function readEntry(of) {
   if (!of.has("entry")) {
     return void 0;
@@ -9250,7 +9291,10 @@ var Vault = class {
   }
   /** Makes a move and gives the transaction's signature once the chain has confirmed it. A first deposit has the wallet sign twice: it opens the entry first. */
   async make(move, wish, signal) {
-    const expected = this.expected(move, wish);
+    const expected = await this.expected(move, wish, signal);
+    if (move === "close" || move === "request" && expected.amount === everything) {
+      await refuseStranding(this.settings, this.nodes, expected, signal);
+    }
     let opened = false;
     const next = async () => {
       const made2 = await this.next(expected, signal);
@@ -9321,7 +9365,8 @@ var Vault = class {
       return made;
     }
     for (let waited = 0; ; waited += heldUpPause) {
-      const funds = (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint);
+      const { mints, unlisted } = await fetchVaultWallet(this.settings.network, this.nodes, wallet2, mint, signal);
+      const funds = [...mints, ...unlisted].find((m) => m.mint === mint);
       const earlier = funds?.withdrawal;
       if (requested && !showsRequest(funds, requested)) {
         if (staleFor >= staleWait) {
@@ -9347,15 +9392,27 @@ var Vault = class {
       return requested === standing;
     }
     const shows = (a) => a.objects("mints").some((m) => m.text("mint") === mint && readEntry(m)?.receiveOnly);
-    return (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, shows)).some((t) => t.answer);
+    return (await this.nodes.askAll({ path: fundsPath(wallet2, mint), signal }, shows)).some((t) => t.answer);
   }
-  expected(move, wish) {
+  /**
+   * Returns the mint of a move. To take out a mint that the file lacks, it uses a node's decimals. False ones can only
+   * change how much goes to the wallet's own token account.
+   */
+  async mintToMove(move, { signer, mint }, signal) {
+    const { network } = this.settings;
+    if (move === "deposit" || !lacksMint(network, mint)) {
+      return mintOf(network, mint);
+    }
+    const { unlisted } = await fetchVaultWallet(network, this.nodes, signer.address, parseKey(mint), signal);
+    return unlisted.find((held) => held.mint === mint) ?? mintOf(network, mint);
+  }
+  async expected(move, wish, signal) {
     checkWish(this.settings, wish, ["feePayer", "maxPriorityFee"]);
     const wallet2 = wish.signer.address;
     if ("item" in wish) {
       return { ...allowance(wish), move, wallet: wallet2, mint: parseKey(wish.item.replace(/^1{32}\//, "")), item: true };
     }
-    const mint = mintOf(this.settings.network, wish.mint);
+    const mint = await this.mintToMove(move, wish, signal);
     const { amount } = wish;
     if (amount === void 0 && (move === "deposit" || move === "request")) {
       throw wrongArgument("amount", "it is missing");
@@ -9448,7 +9505,7 @@ var Vault = class {
   /** Returns what the chain shows each node as requested from the entry of a draft. */
   async requestedOnChain({ wallet: wallet2, mint }, signal) {
     const read = (a) => a.objects("mints").filter((m) => m.text("mint") === mint).map((m) => readEntry(m)?.receiveOnly ? standing : readWithdrawal(m)?.amount ?? 0n);
-    const told = await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, read).catch(() => []);
+    const told = await this.nodes.askAll({ path: fundsPath(wallet2, mint), signal }, read).catch(() => []);
     throwIfAborted2(signal);
     return told.flatMap((t) => t.answer);
   }
@@ -14530,10 +14587,7 @@ function createParadoxClient(config) {
     hasEntry: (key, mint, options) => vault.hasEntry(parseKey(key), mint, options?.signal),
     openEntry: (w, options) => vault.open(w, options?.signal),
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
-    vaultWallet: async (key, options) => {
-      const funds = await fetchVaultWallet(nodes, parseKey(key), options?.signal);
-      return { ...funds, mints: funds.mints.filter(({ mint }) => !lacksMint(settings.network, mint)) };
-    },
+    vaultWallet: async (key, { mint, signal } = {}) => fetchVaultWallet(settings.network, nodes, parseKey(key), mint === void 0 ? void 0 : parseKey(mint), signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
     status: (id, options) => show2(watch(id), options ?? {}),
     follow: (id, options) => follower.follow(watch(id), options ?? {}),
@@ -14914,9 +14968,12 @@ function subscriptionOf(network, { standing: standing2, maxVolume, used, expires
 
 // packages/client/dist/subscriptions/customer.js
 var maxOpenings = 1e3;
-async function findCustomer({ settings, nodes, signal }, { key, to }) {
+async function findApproval({ settings, nodes, signal }, { key, to }) {
   const ids = [];
-  for await (const page of pages(nodes, `/api/wallets/${key}/history`, new URLSearchParams({ kind: "session" }), signal)) {
+  let behind;
+  const query = new URLSearchParams({ kind: "session" });
+  for await (const page of pages(nodes, `/api/wallets/${key}/history`, query, signal, { passed: /* @__PURE__ */ new Set() })) {
+    behind ??= page.isBehind ? behindError(page.node) : void 0;
     if (page.textOr("next", "") !== "" && ids.length >= maxOpenings) {
       throw page.wrong(`more than ${maxOpenings} openings name the subscription's key; give the customer a new reference`);
     }
@@ -14924,18 +14981,24 @@ async function findCustomer({ settings, nodes, signal }, { key, to }) {
   }
   for (const id of ids.reverse()) {
     const status = await fetchStatus(settings, nodes, id, signal, { final: true }).catch(keepUnreadable);
-    const opening = isUnreadable(status) || status.state !== "settled" ? void 0 : status.intent;
-    if (opening?.kind === "session" && opening.to === key && opening.payees?.join() === to) {
-      return opening.from;
+    if (isUnreadable(status) || status.state !== "settled") {
+      continue;
     }
+    const { intent: opening, accepted: { header: header2, height } } = status;
+    if (opening?.kind === "session" && opening.to === key && opening.payees?.join() === to) {
+      return { wallet: opening.from, since: Number(header2.time), height };
+    }
+  }
+  if (behind !== void 0) {
+    throw behind;
   }
   return void 0;
 }
 
 // packages/client/dist/holder.js
-function findHolder(client, link, signal) {
+async function findHolder(client, link, signal) {
   const { settings, nodes, time } = partsOf.get(client);
-  return findCustomer(new Inquiry(settings, nodes, time, signal), link);
+  return (await findApproval(new Inquiry(settings, nodes, time, signal), link))?.wallet;
 }
 
 // packages/core/dist/ledger/batch.js
@@ -16073,6 +16136,7 @@ function addBorder(input, border = 1) {
 export {
   PARADOX_ERROR__CLIENT__BID,
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE,
+  PARADOX_ERROR__CLIENT__INVALID_CONFIG,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST,
   PARADOX_ERROR__CLIENT__MALFORMED_ANSWER,
   PARADOX_ERROR__CLIENT__NODE_LIED,
