@@ -11,7 +11,7 @@ from typing import Any
 
 import paradox
 from lives.book import FILE, FILE_TEXT, PLAYER, WALLET
-from lives.releases import LAST_RELEASE, load_release
+from lives.releases import LAST_RELEASE, RELEASE_0_11, load_release
 from lives.world import World
 
 POOLER = os.environ.get("PARADOX_TEST_POOLER")
@@ -24,15 +24,17 @@ def connection() -> Any:
 
 
 class WithAStore(unittest.TestCase):
-    """`old` is the last release. All outboxes of a test have one place, until it calls `lose`."""
+    """`old` is the last release, and `older` is 0.11.0. All outboxes of a test have one place, until `lose`."""
 
     old: ModuleType
+    older: ModuleType
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.old = load_release(LAST_RELEASE, cls.enterClassContext(tempfile.TemporaryDirectory()))
-        if POOLER:  # The module stays loaded for later classes, and its directory does not.
-            importlib.import_module(f"{cls.old.__name__}.postgres")
+        directory = cls.enterClassContext(tempfile.TemporaryDirectory())
+        cls.old, cls.older = (load_release(commit, directory) for commit in (LAST_RELEASE, RELEASE_0_11))
+        for release in (cls.old, cls.older) if POOLER else ():  # They stay loaded once their directory is gone.
+            importlib.import_module(f"{release.__name__}.postgres")
 
     def setUp(self) -> None:
         self.directory = self.enterContext(tempfile.TemporaryDirectory())

@@ -150,7 +150,7 @@ class References(WithBudgets):
 
         def test_a_stored_payment_without_a_reference_is_reopened_by_an_heir_at_another_fee(self) -> None:
             with mock.patch.object(self.node, "fault", "is full"):
-                self.assertRaises(Exception, self.send, self.start(self.old))  # noqa: B017
+                self.assertRaises(Exception, self.send, self.start(self.older))  # noqa: B017
             with contextlib.closing(sqlite3.connect(self.place)) as db, db:  # as 0.10.0 has stored it
                 db.execute("UPDATE intents SET named = 0, name = 'random', state = 'failed'")
 

@@ -92,7 +92,7 @@ class Types(WithAStore):
         self.want_paid(0)
 
     def test_the_refusal_says_whether_the_printed_text_is_paid(self) -> None:
-        old, elsewhere = self.start(self.old), self.elsewhere()
+        old, elsewhere = self.start(self.older), self.elsewhere()
         order = elsewhere.wait(elsewhere.send(PLAYER, WALLET.address, "USDC", "2", reference="order")).id
         paid = old.wait(self.send(old, 2.0**60)).id
         refund = old.wait(old.refund(WALLET, order, "1", reference=1.5)).id

@@ -10,6 +10,7 @@ from types import ModuleType
 
 ROOT = Path(__file__).parents[4]
 LAST_RELEASE = (ROOT / "test/compat/releases.txt").read_text().split()[-1]
+RELEASE_0_11 = "96c95390"  # the last one whose outbox has no version and no marks, and takes references of any type
 
 
 def load_release(commit: str, directory: str) -> ModuleType:
