@@ -10,7 +10,7 @@ from fastapi.responses import JSONResponse, RedirectResponse, StreamingResponse
 from x402 import x402ResourceServer
 from x402.http.middleware.fastapi import set_settlement_overrides
 from x402.http.types import PaymentOption, RouteConfig
-from x402_shop import TIMEOUT, backend, seller, serve
+from x402_shop import OWN_SHARES, TIMEOUT, backend, seller, serve
 
 env = os.environ
 
@@ -21,7 +21,9 @@ def route(price: str = "0.001 TUSD", **extra: str) -> RouteConfig:
 
 app = FastAPI()
 upto = RouteConfig(accepts=PaymentOption("upto", env["PAY_TO"], "0.01 TUSD", seller.network, TIMEOUT))
-routes = {"GET /dear": route("0.9 TUSD"), "/upfront": route(paymentFlow="upfront"), "/upto": upto, "/*": route()}
+split = PaymentOption("upto", env["PAY_TO"], "0.01 TUSD", seller.network, TIMEOUT, extra={"shares": OWN_SHARES})
+routes = {"GET /dear": route("0.9 TUSD"), "/upfront": route(paymentFlow="upfront"), "/upto": upto}
+routes |= {"/split": RouteConfig(accepts=split), "/*": route()}
 server = x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)
 server.register(seller.network, seller.upto)
 seller.protect(app, routes, server)

@@ -1,5 +1,6 @@
 """What the sellers for the table in clients/js/test/x402 share. Its twin is shop.js."""
 
+import json
 import os
 import socket
 from typing import Any
@@ -12,11 +13,13 @@ from paradox.x402 import Sale, Seller
 
 env = os.environ
 TIMEOUT = int(env.get("TIMEOUT", 300))
+OWN_SHARES = json.loads(env.get("OWN_SHARES", "{}"))  # of the route and the tool `split`
 backend = httpx.AsyncClient(base_url=env["BACKEND"], timeout=None, trust_env=False)
 
 
 async def book(sale: Sale) -> None:
-    (await backend.post(env["BOOKS"], json=vars(sale) | {"amount": str(sale.amount)})).raise_for_status()
+    amounts = {"amount": str(sale.amount), "shares": [{"to": to, "amount": str(n)} for to, n in sale.shares]}
+    (await backend.post(env["BOOKS"], json=vars(sale) | amounts)).raise_for_status()
 
 
 def serve(app: Any) -> None:
@@ -32,4 +35,5 @@ if store.startswith("postgresql:"):
 
     store = PostgresSellerStore(psycopg.connect(store, autocommit=True))
 on_sale = book if env.get("BOOKS") else None
-seller = Seller(client, env["PAY_TO"], store, dollar="TUSD", poll_interval=0.05, on_sale=on_sale)
+shares = json.loads(env.get("SHARES", "{}"))
+seller = Seller(client, env["PAY_TO"], store, dollar="TUSD", poll_interval=0.05, on_sale=on_sale, shares=shares)

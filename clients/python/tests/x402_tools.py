@@ -6,7 +6,7 @@ from typing import Annotated
 from mcp.server.mcpserver import MCPServer
 from mcp.types import CallToolResult, TextContent
 from pydantic import BaseModel
-from x402_shop import TIMEOUT, backend, seller, serve
+from x402_shop import OWN_SHARES, TIMEOUT, backend, seller, serve
 
 server = MCPServer("shop", log_level="CRITICAL")
 
@@ -37,6 +37,12 @@ async def exact(question: str) -> Annotated[CallToolResult, Goods]:
 @seller.tool("0.01 TUSD", "upto", max_timeout_seconds=TIMEOUT)
 async def upto(question: str) -> Annotated[CallToolResult, Goods]:
     return await work("upto", question)
+
+
+@server.tool()
+@seller.tool("0.01 TUSD", "upto", max_timeout_seconds=TIMEOUT, shares=OWN_SHARES)
+async def split(question: str) -> Annotated[CallToolResult, Goods]:
+    return await work("split", question)
 
 
 if sys.argv[1:] == ["stdio"]:

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 
 import { deadline, startNetwork } from '../network.js';
-import { assertBooked, ledgerOf } from './ledger.js';
+import { assertBooked, ledgerOf, partsOf } from './ledger.js';
 import { openStage } from './market.js';
 import { http, mcp } from './transports.js';
 
@@ -18,7 +18,7 @@ const mostTries = 20;
 
 const roles = ['seller', 'sellerOfTools', 'payer', 'payer2'];
 const prices = ['0', '1', '1234', '2500', '9999', '10000'];
-const kinds = [[http, 'upto'], [mcp, 'upto'], [mcp, 'exact']];
+const kinds = [[http, 'upto'], [mcp, 'upto'], [mcp, 'exact'], [http, 'split'], [mcp, 'split']];
 
 /** Draws a number below a bound. It depends only on the seed and the name, not on the order of concurrent calls. */
 const draw = (name, bound) => createHash('sha256').update(`${SEED} ${name}`).digest().readUInt32BE() % bound;
@@ -72,7 +72,8 @@ test(`each of ${calls} calls is charged at most once, at its price (SEED=${SEED}
   const sorted = (rows) => rows.map(({ id, amount }) => `${id} ${amount}`).sort();
   const charged = answers.filter(({ amount }) => amount !== '0');
   const ledger = await ledgerOf(stage);
-  assert.deepEqual(sorted(ledger), sorted(charged), 'want one payment for each answer, at the price that its handler has named');
+  const totals = ledger.map((payment) => ({ id: payment.id, amount: partsOf(payment).reduce((a, b) => a + b) }));
+  assert.deepEqual(sorted(totals), sorted(charged), 'want one payment for each answer, at the price that its handler has named');
   assertBooked(stage, ledger);
 
   const { purchases } = await stage.order('purchases');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 
 import { deadline, startNetwork } from '../network.js';
-import { assertBooked, ledgerOf } from './ledger.js';
+import { assertBooked, ledgerOf, partsOf } from './ledger.js';
 import { sales } from './sales.js';
 import { Stage } from './stage.js';
 import { http, mcp } from './transports.js';
@@ -41,14 +41,15 @@ export function describeMarket (pairs, { members, isWanted = () => true }) {
         before(async () => { stage = await openStage(net, till, pair, `payer${k}`); }, bounded);
         after(() => stage?.close(), bounded);
 
-        for (const { name, runs, charged, play } of sales.filter((row) => (row.only ?? over) === over && isWanted(row))) {
+        for (const { name, runs, charged, variables, play } of sales.filter((row) => (row.only ?? over) === over && isWanted(row))) {
           test(name, bounded, async () => {
             stage.reset();
+            await stage.configure(variables?.(stage));
             const earlier = new Set((await ledgerOf(stage)).map(({ id }) => id));
             await play(stage, over);
 
             const payments = (await ledgerOf(stage)).filter(({ id }) => !earlier.has(id));
-            assert.deepEqual({ runs: stage.runs.length, charged: payments.map(({ amount }) => Number(amount)) }, { runs, charged });
+            assert.deepEqual({ runs: stage.runs.length, charged: payments.flatMap(partsOf) }, { runs, charged });
             assertBooked(stage, payments);
           });
         }

@@ -1,12 +1,15 @@
 // The table of books, prices by use and references. Each row runs over HTTP and MCP unless it names one. It says how many runs of the handler
 // its calls must cause, and which amounts the ledger must show for them. The ceiling is 10,000 base units, and `exact` costs 1,000.
+// A payment with shares has one amount for each payee. `split` is like `upto`, and gives the platform 10%.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { readdirSync } from 'node:fs';
 
-import { intentId, intentToJson } from '@phantom-paradox/core';
+import { readKeypairFile } from '@phantom-paradox/client/node';
+import { createPayIntent, intentId, intentToJson, signIntent } from '@phantom-paradox/core';
 
+import { finalMemoOf } from '../../packages/x402/dist/bills.js';
 import { assertCancelled } from './scenarios.js';
 import { commands } from './stage.js';
 import { decode, mcp } from './transports.js';
@@ -299,6 +302,166 @@ const references = [
   })),
 ];
 
+const splitsOf = (stage, ...amounts) => amounts.map((amount) => ({ payTo: stage.platform, amount }));
+// A wallet without an entry.
+const stranger = 'US517G5965aydkZ46HS38QLi7UQiSojurfbQfKCELFx';
+
+/** Shows the payer other splits than the seller's. */
+function showSplits (stage, over, splits) {
+  const seen = {};
+  stage.show = (reply) => over.withOffer(reply, (offer) => {
+    seen.offer = offer;
+    return { ...offer, extra: { ...offer.extra, splits } };
+  });
+  return seen;
+}
+
+/**
+ * Has the payer sign for other splits, while its payment accepts the seller's offer as it is. `change` can replace
+ * fields of the payload. It returns the seller's reason, once the payment is cancelled.
+ */
+async function refusalOf (stage, over, { splits, change = () => ({}), ...details }) {
+  const seen = showSplits(stage, over, splits);
+  stage.relay = async (pass, count, request) => {
+    const { payload, ...payment } = decode(stage.payments[0]);
+    const sent = { ...payment, accepted: seen.offer, payload: { ...payload, ...await change() } };
+    const reply = await pass(over.repaid(request, sent, details.scheme));
+    seen.reason = over.outcomeOf(reply).errorReason;
+    return reply;
+  };
+
+  assert.equal((await over.buy(stage, details)).goods, undefined);
+  await assertCancelled(stage);
+  return seen.reason;
+}
+
+const shares = [
+  ...[['1239', [1116, 123]], ['9', [9]], ['9500', [8550, 950]], ['10000', [9000, 1000]]].map(([price, charged]) => ({
+    name: `shares: the price ${price} is divided as the ceiling is`, price, runs: 1, charged,
+    play: async (stage, over, reference) => {
+      const id = assertBought(stage, await over.buy(stage, { scheme: 'split', reference }), price);
+      await assertListed(stage, reference, { state: 'paid', id, amount: price });
+
+      const { amount, extra } = decode(stage.payments[0]).accepted;
+      assert.deepEqual([amount, extra.splits, extra.shares], ['10000', splitsOf(stage, '1000'), undefined]);
+    },
+  })),
+  ...Object.entries({
+    'ignores splits': ['split', () => undefined],
+    'lowers a share': ['split', (stage) => splitsOf(stage, '999')],
+    'gives a share to another wallet': ['split', () => [{ payTo: stranger, amount: '1000' }]],
+    'adds a share where the seller has none': ['upto', (stage) => splitsOf(stage, '1000')],
+  }).map(([name, [scheme, splits]], k) => ({
+    name: `shares: a payer that ${name} is refused before the handler`, runs: 0, charged: [], slow: k === 1 || k === 2,
+    play: async (stage, over) => {
+      assert.equal(await refusalOf(stage, over, { scheme, splits: splits(stage) }), 'wrong_shares');
+    },
+  })),
+  {
+    name: 'shares: splits that no payment can have get no signature', runs: 0, charged: [],
+    play: async (stage, over) => {
+      const amounts = [['10000'], ['10001'], ['6000', '6000'], ['-1'], ['10%'], ['1.5'], [1000], ['1', '1', '1', '1']];
+      const malformed = [{}, 'all', [null], [{ payTo: 'nobody', amount: '1' }]];
+      const own = [{ payTo: stage.wallet.signer.address, amount: '1' }];
+      for (const splits of [...amounts.map((list) => splitsOf(stage, ...list)), ...malformed, own]) {
+        showSplits(stage, over, splits);
+        const { code } = await over.buy(stage, { scheme: 'split' });
+        assert.deepEqual([splits, code, stage.payments], [splits, splits === own ? 'self_trade' : 'invalid_offer', []]);
+      }
+    },
+  },
+  {
+    name: 'shares: the funds must cover the total', runs: 0, charged: [],
+    play: async (stage, over) => {
+      const splits = splitsOf(stage, '899999');
+      stage.show = (reply) => over.withOffer(reply, (o) => ({ ...o, amount: '900000', extra: { ...o.extra, splits } }));
+      assert.deepEqual([(await over.buy(stage, { scheme: 'split' })).code, stage.payments], ['insufficient_funds', []]);
+    },
+  },
+  {
+    name: 'shares: a final payment that leaves out a share gets the same bill', runs: 1, charged: [2250, 250],
+    play: async (stage, over) => {
+      const { client: { network }, wallet: { signer } } = stage;
+      let reason;
+      stage.relay = async (pass, count, request) => {
+        if (count === 2) {
+          const { from, to, mint, nonce, created, expires } = stage.intentOf();
+          const frame = { nonce, created, lifetime: Number(expires - created), memo: finalMemoOf(ceilingOf(stage)) };
+          const whole = createPayIntent(network, { from, to, mint, amount: 2500n, ...frame });
+          const payment = decode(stage.payments[1]);
+          payment.payload.final = (await signIntent(network, signer, whole)).sig;
+          reason = over.outcomeOf(await pass(over.repaid(request, payment, 'split'))).errorReason;
+        }
+        return pass();
+      };
+      assertBought(stage, await over.buy(stage, { scheme: 'split' }), 2500);
+      assert.equal(reason, 'payment_due');
+    },
+  },
+  ...['bill', 'answer'].map((message, k) => ({
+    name: `shares: a payer that is killed before its ${message} pays once`, runs: 1, charged: [2250, 250], slow: k === 0,
+    play: async (stage, over, reference) => {
+      stage.relay = (pass, count) => count === k + 1 ? pass().then(() => stage.kill('payer')).then(lost) : pass();
+      await assert.rejects(over.buy(stage, { scheme: 'split', reference }));
+      await stage.start('payer');
+      await assertListed(stage, reference, { state: 'open', id: ceilingOf(stage), amount: '10000' });
+
+      const id = assertBought(stage, await over.buy(stage, { scheme: 'split', reference }), 2500);
+      await assertListed(stage, reference, { state: 'paid', id, amount: '2500' });
+    },
+  })),
+  {
+    name: "shares: both sides check that a budget has a share's wallet", runs: 0, charged: [], slow: true,
+    play: async (stage, over, name) => {
+      const { client: { network }, net, wallet } = stage;
+      const file = `${wallet.file}.${name}`;
+      await net.paradox('wallet', 'new', '--key', file);
+      const key = await readKeypairFile(file);
+      const terms = ['0.1', 'TUSD', '--per', 'day', '--to', stage.payTo];
+      await net.paradox('budget', 'set', key.address, ...terms, '--key', wallet.file, '--wait', 'settled', '--yes');
+      await stage.start('payer2', { KEY: file });
+
+      const details = { scheme: 'split', role: 'payer2' };
+      const { code, error } = await over.buy(stage, details);
+      assert.deepEqual([code, error.includes(stage.platform), stage.payments], ['action_not_allowed', true, []]);
+
+      const change = async () => {
+        const { from, signer, to, mint, amount, memo, nonce, created } = stage.intentOf();
+        const split = { from, signer, to, mint, amount, memo, nonce, created, shares: { [stage.platform]: '10%' } };
+        return { intent: JSON.parse(intentToJson(network, await signIntent(network, key, createPayIntent(network, split)))) };
+      };
+      assert.equal(await refusalOf(stage, over, { ...details, change }), 'action_not_allowed');
+      await stage.kill('payer2');
+    },
+  },
+  ...[
+    {
+      name: "shares: the seller's hold for every price", runs: 2, charged: [2450, 50, 800, 200],
+      play: async (stage, over) => {
+        assertBought(stage, await over.buy(stage), 2500);
+        stage.priceOf = () => undefined;
+        assertBought(stage, await over.buy(stage, { scheme: 'exact' }), 1000);
+      },
+    },
+    {
+      name: 'shares: a payer that ignores splits is refused under exact', runs: 0, charged: [],
+      play: async (stage, over) => assert.equal(await refusalOf(stage, over, { scheme: 'exact' }), 'wrong_shares'),
+    },
+    {
+      name: 'shares: one for a wallet without an entry is refused before the handler', runs: 0, charged: [],
+      play: async (stage, over) => {
+        const splits = [{ payTo: stranger, amount: '500' }];
+        assert.equal(await refusalOf(stage, over, { scheme: 'split', splits }), 'no_entry');
+      },
+    },
+  ].map((row) => ({
+    ...row,
+    variables: ({ platform }) => ({
+      SHARES: JSON.stringify({ [platform]: '0.0002' }), OWN_SHARES: JSON.stringify({ [stranger]: '5%' }),
+    }),
+  })),
+];
+
 const tools = [
   ...['fail', 'throw', 'misfit'].map((question) => ({
     name: `a tool that is told to ${question} costs nothing`, runs: 1, charged: [],
@@ -342,8 +505,11 @@ const tools = [
   },
 ].map((row) => ({ ...row, only: mcp }));
 
-/** The rows. Unless one has a `price`, its handlers name 2,500. `play` gets the stage, the transport and a new reference. */
-export const sales = [...prices, ...bills, ...references, ...tools].map(({ play, ...row }) => ({
+/**
+ * The rows. Unless one has a `price`, its handlers name 2,500. `play` gets the stage, the transport and a new reference.
+ * `variables` gives the seller's own.
+ */
+export const sales = [...prices, ...bills, ...references, ...tools, ...shares].map(({ play, ...row }) => ({
   ...row,
   play: (stage, over) => {
     stage.priceOf = () => ('price' in row ? row.price : '2500');

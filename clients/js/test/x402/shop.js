@@ -8,14 +8,19 @@ const { NETWORK, NODE, STORE, PAY_TO, BACKEND, BOOKS } = process.env;
 
 export const maxTimeoutSeconds = Number(process.env.TIMEOUT ?? 300);
 
+/** The shares of the route and the tool `split`. SHARES has those of the whole seller. */
+export const ownShares = JSON.parse(process.env.OWN_SHARES ?? '{}');
+
 async function book (sale) {
-  const { status } = await fetch(BOOKS, { method: 'POST', body: JSON.stringify({ ...sale, amount: `${sale.amount}` }) });
+  const body = JSON.stringify(sale, (_, value) => (typeof value === 'bigint' ? `${value}` : value));
+  const { status } = await fetch(BOOKS, { method: 'POST', body });
   if (status !== 200) throw new Error(`the books answer ${status}`);
 }
 
 export async function openSeller (store) {
   const config = { network: await readNetworkFile(NETWORK), nodes: [NODE], pollInterval: 50, answerTimeout: Number(process.env.ANSWER_TIMEOUT) };
-  return createSeller({ ...config, payTo: PAY_TO, dollar: 'TUSD', onSale: BOOKS && book, store: store ?? await openSellerStore(STORE) });
+  const shares = JSON.parse(process.env.SHARES ?? '{}');
+  return createSeller({ ...config, payTo: PAY_TO, shares, dollar: 'TUSD', onSale: BOOKS && book, store: store ?? await openSellerStore(STORE) });
 }
 
 /** Returns the seller, and upstream's server and routes for it. */
@@ -26,6 +31,7 @@ export async function openShop (ResourceServer, store) {
     'GET /dear': { accepts: { ...accepts, price: '0.9 TUSD' } },
     '/upfront': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } },
     '/upto': { accepts: { ...accepts, scheme: 'upto', price: '0.01 TUSD', maxTimeoutSeconds } },
+    '/split': { accepts: { ...accepts, scheme: 'upto', price: '0.01 TUSD', maxTimeoutSeconds, extra: { shares: ownShares } } },
     '/*': { accepts },
   };
   return { seller, accepts, routes, server: new ResourceServer(seller.facilitator).register(seller.network, seller.scheme).register(seller.network, seller.upto) };

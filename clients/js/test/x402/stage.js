@@ -46,12 +46,13 @@ function paymentOf ({ url, headers, body }) {
 }
 
 /**
- * A Stage runs one pair, whose `env` has further variables. A scenario can replace `relay`, `work` and `priceOf`, and set `nodeIsDown` and
+ * A Stage runs one pair, whose `env` has further variables. A scenario can replace `relay`, `show`, `work` and `priceOf`, and set `nodeIsDown` and
  * `booksAreDown`. Further processes, such as a second payer, have their programs in the pair under roles that begin with `seller` or `payer`.
  */
 export class Stage {
   #stops = [];
   #processes = {};
+  #variables = {};
 
   static async open (net, payTo, pair, wallet) {
     const stage = Object.assign(new Stage(), { net, payTo, pair, wallet, client: createParadoxClient({ network: net.file, nodes: net.nodes, store: createMemoryStore() }) });
@@ -69,7 +70,7 @@ export class Stage {
       const payment = paymentOf(request);
       const seller = () => (request.url === '/mcp' && stage.#processes.sellerOfTools) || stage.#processes.seller; // A relay may restart it.
       const pass = (changes) => forward(seller().url, { ...request, ...changes });
-      return payment === undefined ? pass() : stage.relay(pass, stage.payments.push(payment), request);
+      return payment === undefined ? pass().then(stage.show) : stage.relay(pass, stage.payments.push(payment), request);
     });
     stage.front = await stage.#listen(async ({ url }) => ({ status: 307, headers: { location: stage.url + url } }));
     stage.statusPage = await stage.#listen(async () => ({ status: 200, body: 'back soon' }));
@@ -79,7 +80,7 @@ export class Stage {
   /** `runs` lists the goods of each run of the handler, `payments` the header of each request that has one, and `books` the sales of `onSale`. */
   reset () {
     Object.assign(this, { runs: [], payments: [], relay: (pass) => pass(), work: () => {}, nodeIsDown: false });
-    Object.assign(this, { books: [], priceOf: () => undefined, booksAreDown: false });
+    Object.assign(this, { books: [], priceOf: () => undefined, booksAreDown: false, show: (reply) => reply });
   }
 
   /** Starts the seller or the payer, after it has killed the one that runs. `changes` replace variables. */
@@ -91,11 +92,25 @@ export class Stage {
     this.#processes[role] = { kill, url: /http:\/\/127\.0\.0\.1:\d+/.exec(said)[0] };
   }
 
+  /** The wallet that gets shares. The owner of the fees has its entries from the start. */
+  get platform () {
+    return this.net.file.feeOwner;
+  }
+
+  /** Gives the seller other variables, and starts it again if they differ. */
+  async configure (variables = {}) {
+    if (JSON.stringify(variables) !== JSON.stringify(this.#variables)) {
+      this.#variables = variables;
+      await this.start('seller');
+    }
+  }
+
   variablesOf (side) {
     return {
       NEXT_TELEMETRY_DISABLED: '1', PYTHONPATH: path('../../../python'), ANSWER_TIMEOUT: `${answerTimeout}`,
       NETWORK: join(this.net.home, 'network.json'), NODE: side === 'seller' ? this.node : this.net.nodes.at(-1), STORE: `${this.wallet.file}.${side}`,
       KEY: this.wallet.file, FROM: this.wallet.signer.address, PAY_TO: this.payTo, BACKEND: this.backend, BOOKS: this.bookkeeper, ...this.pair.env,
+      OWN_SHARES: JSON.stringify({ [this.platform]: '10%' }), ...this.#variables,
     };
   }
 

@@ -4,7 +4,7 @@ import { openPostgresSellerStore } from '@phantom-paradox/x402';
 import { z } from 'zod';
 
 import { loadSdk } from './sdk.js';
-import { maxTimeoutSeconds, openSeller, work } from './shop.js';
+import { maxTimeoutSeconds, openSeller, ownShares, work } from './shop.js';
 
 const sdk = await loadSdk('server');
 const pool = process.env.STORE.startsWith('postgresql:') ? (await import('../postgres/pool.js')).openPool() : undefined;
@@ -19,8 +19,10 @@ async function answer (name, question, context) {
   return { content: [{ type: 'text', text: goods }], structuredContent: { goods: question === 'misfit' ? 7 : goods }, _meta: { 'paradox/amount': price } };
 }
 
-const handlers = Object.entries({ exact: '0.001 TUSD', upto: '0.01 TUSD' }).map(([name, price]) =>
-  [name, seller.tool({ name, price, scheme: name, maxTimeoutSeconds }, ({ question }, context) => answer(name, question, context))]);
+const upto = { scheme: 'upto', price: '0.01 TUSD' };
+const tools = { exact: { price: '0.001 TUSD' }, upto, split: { ...upto, shares: ownShares } };
+const handlers = Object.entries(tools).map(([name, terms]) =>
+  [name, seller.tool({ name, ...terms, maxTimeoutSeconds }, ({ question }, context) => answer(name, question, context))]);
 
 function open () {
   const server = new sdk.McpServer({ name: 'shop', version: '1' });

@@ -2,7 +2,7 @@
 //
 // `buy` has a payer make a call, and returns its `goods` and `outcome`, or the `code` and `id` of its error. The others work at the gateway:
 // `repaid` and `another` return the changes that give a request another payment or another question, and `outcomeOf` and `withOutcome` read
-// and change a reply.
+// and change a reply. `withOffer` changes the offer of a reply that has one.
 export const decode = (header) => JSON.parse(atob(header ?? 'e30='));
 const encode = (value) => btoa(JSON.stringify(value));
 
@@ -15,7 +15,7 @@ function withBody ({ headers, ...message }, change) {
 
 export const http = {
   name: 'HTTP',
-  paths: { exact: '/json', upto: '/upto' },
+  paths: { exact: '/json', upto: '/upto', split: '/split' },
 
   async buy (stage, { scheme = 'upto', question = 'why', reference, role } = {}) {
     const headers = reference === undefined ? {} : { 'paradox-reference': reference };
@@ -30,6 +30,11 @@ export const http = {
   another: (request) => ({ url: `${request.url}not` }),
   outcomeOf: (reply) => ({ errorReason: reply.status === 400 ? JSON.parse(reply.body).error : decode(reply.headers['payment-required']).error, ...decode(reply.headers['payment-response']) }),
   withOutcome: (reply, changes) => ({ ...reply, headers: { ...reply.headers, 'payment-response': encode({ ...decode(reply.headers['payment-response']), ...changes }) } }),
+  withOffer (reply, change) {
+    const required = decode(reply.headers['payment-required']);
+    const headers = { ...reply.headers, 'payment-required': encode({ ...required, accepts: required.accepts?.map(change) }) };
+    return reply.status === 402 ? { ...reply, headers } : reply;
+  },
   refusal: (request, outcome) => ({ status: 402, headers: { 'payment-response': encode({ success: false, ...outcome }) } }),
 };
 
@@ -50,6 +55,10 @@ export const mcp = {
   another: (request) => withBody(request, ({ params }) => { params.arguments.question += 'not'; }),
   outcomeOf: (reply) => JSON.parse(reply.body).result._meta['x402/payment-response'],
   withOutcome: (reply, changes) => withBody(reply, ({ result }) => Object.assign(result._meta['x402/payment-response'], changes)),
+  withOffer: (reply, change) => !`${reply.body}`.includes('"accepts"') ? reply : withBody(reply, ({ result }) => {
+    result.structuredContent.accepts = result.structuredContent.accepts.map(change);
+    result.content[0].text = JSON.stringify(result.structuredContent);
+  }),
   refusal: (request, outcome) => {
     const offer = { x402Version: 2, error: outcome.errorReason, accepts: [] };
     const result = { resultType: 'complete', isError: true, structuredContent: offer, content: [{ type: 'text', text: JSON.stringify(offer) }], _meta: { 'x402/payment-response': { success: false, ...outcome } } };

@@ -5,6 +5,7 @@ import inspect
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from ..splitting import Share, shares_of
 from ._link import Link, signing_key
 from ._wire import Payment
 
@@ -13,7 +14,8 @@ from ._wire import Payment
 class Sale:
     """A payment that is about to be submitted, with its request. It counts once the payee's history has `id`.
 
-    `payer` is the wallet, `signer` its own key or that of a session, and `amount` is in base units.
+    `payer` is the wallet, `signer` its own key or that of a session. `amount` is what the payee receives, and
+    `shares` what each further payee does, in base units.
     """
 
     id: str
@@ -23,6 +25,7 @@ class Sale:
     amount: int
     method: str
     url: str
+    shares: tuple[Share, ...] = ()
 
 
 class Books:
@@ -37,7 +40,7 @@ class Books:
             return
 
         i = payment.intent
-        sale = Sale(payment.id, i["from"], signing_key(i), i["mint"], i["amount"], method, url)
+        sale = Sale(payment.id, i["from"], signing_key(i), i["mint"], i["amount"], method, url, shares_of(i))
         try:
             async with asyncio.timeout(self._link.proof_wait):
                 if inspect.isawaitable(result := await self._link.run(self._hook, sale)):

@@ -15,7 +15,7 @@ from ._wire import Payment, PaymentError, final_memo
 
 @dataclass(frozen=True)
 class Charge:
-    """The proven payment of a call. Amounts are in base units."""
+    """The proven payment of a call. Amounts are in base units, and `amount` includes any shares."""
 
     id: str
     amount: int
@@ -30,7 +30,7 @@ class _End:
 
 
 def _paid(payment: Payment) -> _End:
-    return _End(Charge(payment.id, payment.intent["amount"], payment.intent.get("fee") or 0))
+    return _End(Charge(payment.id, payment.price, payment.intent.get("fee") or 0))
 
 
 def _is_under_way(status: Status) -> bool:

@@ -11,6 +11,7 @@ from .. import intent
 from .._node import BAD_ANSWER
 from .._periods import date_of
 from ..sessions import Session, has_prompt_sessions, lag_pauses, read_sessions
+from ..splitting import payees_of, total_of
 from ._link import Link, is_proven, is_taken, signing_key
 from ._wire import PaymentError
 
@@ -29,7 +30,7 @@ class Hold:
 
 
 def _cost(holds: Iterable[Hold]) -> int:
-    return sum(h.intent["amount"] + (h.intent.get("fee") or 0) for h in holds)
+    return sum(total_of(h.intent) + (h.intent.get("fee") or 0) for h in holds)
 
 
 def _session_of(i: intent.Intent, wallet: dict[str, Any]) -> Session | None:
@@ -144,8 +145,8 @@ class Funds:
                 return PaymentError("unknown_session", f"{payer} has revoked {key}")
             if not self._actions <= set(session.actions):
                 return PaymentError("action_not_allowed", f"the session must allow {', '.join(sorted(self._actions))}")
-            if not session.may_pay(hold.intent["to"]):
-                return PaymentError("action_not_allowed", f"{hold.intent['to']} is not a payee of the session")
+            if missing := next((to for to in payees_of(hold.intent) if not session.may_pay(to)), None):
+                return PaymentError("action_not_allowed", f"{missing} is not a payee of the session")
             if session.expires <= time.time() + self._link.window:
                 return PaymentError("session_expired", "the session ends within the window; open another one")
             rest = max(0, session.left - _cost(h for h in others if signing_key(h.intent) == key))

@@ -8,6 +8,9 @@ from x402.interfaces import PaymentFlowConfig
 from x402.schemas import AssetAmount, PaymentRequirements, Price, SupportedKind
 
 from .. import intent
+from ..network import NetworkFile, require_splits
+from ..splitting import Shares
+from ._splits import extra_of
 from ._wire import base_units_of
 
 _NO_PRICE = (
@@ -26,8 +29,8 @@ class Offers:
     )
     dynamic_extra_fields = ("realm",)  # so that the facilitator sees another realm, and can name the cause
 
-    def __init__(self, network: intent.Network, realm: str, dollar: str | None) -> None:
-        self._network, self._realm, self._dollar = network, realm, dollar
+    def __init__(self, file: NetworkFile, realm: str, dollar: str | None, shares: Shares | None) -> None:
+        self._file, self._network, self._realm, self._dollar, self._shares = file, file.network, realm, dollar, shares
         self.protected = False
 
     def validate_facilitator_support(self, network: str, kind: SupportedKind, extensions: list[str]) -> str | None:
@@ -76,8 +79,16 @@ class Offers:
     def enhance_payment_requirements(
         self, requirements: PaymentRequirements, supported_kind: SupportedKind, extensions: list[str]
     ) -> PaymentRequirements:
-        """Adds the realm to an offer."""
-        return requirements.model_copy(update={"extra": {**requirements.extra, "realm": self._realm}})
+        """Does what `complete` does, for upstream."""
+        return self.complete(requirements)
+
+    def complete(self, offer: PaymentRequirements) -> PaymentRequirements:
+        """Adds the realm and the splits to an offer."""
+        terms = {"payTo": offer.pay_to, "asset": offer.asset, "amount": offer.amount, "extra": offer.extra}
+        extra = extra_of(self._network, terms, self._shares)
+        if "splits" in extra:
+            require_splits(self._file)
+        return offer.model_copy(update={"extra": extra | {"realm": self._realm}})
 
 
 class UptoOffers(Offers):

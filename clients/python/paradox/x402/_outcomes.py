@@ -39,7 +39,7 @@ def outcome_of(network: str, order: Payment | None, end: Payment | PaymentError 
         outcome["payer"] = order.intent["from"]
 
     if not isinstance(end, PaymentError):
-        return outcome | {"transaction": end.id if end else "", "amount": str(end.intent["amount"] if end else 0)}
+        return outcome | {"transaction": end.id if end else "", "amount": str(end.price if end else 0)}
 
     outcome |= {"transaction": order.id if order else "", "errorReason": end.code, "errorMessage": end.detail}
     return outcome | {"amount": str(end.due)} if isinstance(end, Bill) else outcome

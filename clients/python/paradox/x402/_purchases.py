@@ -26,7 +26,8 @@ class Purchase:
     """The latest attempt of a reference. Amounts are in base units, and `time` is in unix seconds.
 
     A paid one has the id, amount and fee of the proven payment. An open one has the offer's amount, and the id of its
-    payment once that is signed. An unpaid one has cost nothing, and its repeat is a new attempt.
+    payment once that is signed. An unpaid one has cost nothing, and its repeat is a new attempt. `amount` is the
+    whole price, with any shares.
     """
 
     reference: str

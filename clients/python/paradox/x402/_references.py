@@ -8,6 +8,7 @@ from typing import Any
 
 import httpx
 
+from ..splitting import total_of
 from ._calls import Call, Calls
 from ._delivery import Delivery, Reply, is_answer, public_url
 from ._endings import Charge
@@ -145,7 +146,7 @@ class References:
         return Claim(
             reference=reference.name, network=self._link.network.hash, wallet=self._purchases.wallet,
             method=request.method, url=public_url(request), digest=reference.digest,
-            payee=i["to"], mint=i["mint"], amount=str(i["amount"]), time=int(time.time()),
+            payee=i["to"], mint=i["mint"], amount=str(total_of(i)), time=int(time.time()),
         )
 
     async def _open(self, claim: Claim, number: int, hold: Hold, payment: dict[str, Any]) -> SharedCall | None:

@@ -8,12 +8,15 @@ from typing import Any
 from x402.schemas import PaymentRequirements
 
 from .. import intent
+from .._royalties import _can_be_paid
 from ..client import Status
 from ..errors import IntentError
+from ..splitting import Share, payees_of, shares_of
 from ._books import Books
 from ._funds import Funds, Hold
 from ._link import Link, is_proven, is_taken
 from ._outcomes import Bill
+from ._splits import split_of
 from ._store import SellerStore
 from ._voids import VoidWatch
 from ._wire import MAX_ANSWER_BYTES, Payment, PaymentError, read_final
@@ -54,12 +57,21 @@ def _pending(payment: Payment) -> PaymentError:
     return PaymentError("settlement_pending", f"no node has proved {payment.id} yet; send it again", payment.id)
 
 
+def _describe(shares: tuple[Share, ...]) -> str:
+    return " and ".join(f"{amount} to {to}" for to, amount in shares) or "none"
+
+
 def _check_terms(order: Order, offer: PaymentRequirements) -> None:
     i = order.intent
     terms = [("payee", i["to"], offer.pay_to), ("asset", i["mint"], offer.asset)]
-    for name, got, want in [*terms, ("amount", str(i["amount"]), offer.amount)]:
+    for name, got, want in [*terms, ("amount", str(order.price), offer.amount)]:
         if got != want:
             raise PaymentError(f"wrong_{name}", f"the {name} is {got}, and the offer has {want}", order.id)
+
+    paid, due = shares_of(i), split_of(offer.model_dump(by_alias=True)).shares
+    if paid != due:
+        detail = f"the payment's shares are {_describe(paid)}, and the offer's are {_describe(due)}"
+        raise PaymentError("wrong_shares", detail, order.id)
 
 
 class Sales:
@@ -98,7 +110,7 @@ class Sales:
             raise PaymentError("answer_too_large", f"at most {max_bytes} bytes are sold", order.id)
 
         # A record of the kind `answer` costs the ceiling, and a `bill` names a lower price.
-        due = price if price < order.intent["amount"] else None
+        due = price if price < order.price else None
         kind, billed = ("answer", {}) if due is None else ("bill", {"due": str(due)})
         head = json.dumps({"raw": order.request, "status": answer.status, "headers": answer.headers, **billed})
         await self._link.run(self._store.add, order.record(kind), f"{head}\n".encode() + answer.body)
@@ -166,6 +178,13 @@ class Sales:
         if not await self._link.run(self._store.add, order.record(kind), order.request.encode()):
             raise _duplicate(order)
 
+    async def _check_entry(self, payee: str, mint: str, now: float) -> None:
+        self._entries = {entry: until for entry, until in self._entries.items() if until > now}
+        if (payee, mint) not in self._entries:
+            if not await self._link.run(_can_be_paid, self._link.client, payee, mint):
+                raise PaymentError("no_entry", f"the payee {payee} has no entry for this mint, or is closing it")
+            self._entries[payee, mint] = now + _ENTRY_HOLDS
+
     async def _check(self, order: Order, offer: PaymentRequirements) -> None:
         """Checks that the network would confirm a payment now, and reserves its funds."""
         i, now = order.intent, time.time()
@@ -178,12 +197,8 @@ class Sales:
         except IntentError as error:
             raise PaymentError(error.code, f"by the seller's network file, the fee {error.detail}") from error
 
-        self._entries = {entry: until for entry, until in self._entries.items() if until > now}
-        if (offer.pay_to, offer.asset) not in self._entries:
-            entries = (await self._link.ask(f"/api/wallets/{offer.pay_to}?limit=1"))["entries"]
-            if not any(e["mint"] == offer.asset for e in entries):
-                raise PaymentError("no_entry", f"the payee {offer.pay_to} has no entry for this mint")
-            self._entries[offer.pay_to, offer.asset] = now + _ENTRY_HOLDS
+        for payee in payees_of(i):
+            await self._check_entry(payee, offer.asset, now)
 
         await self.funds.reserve(order.hold, self._link.proof_wait)
         nonces = await self._link.nonces(i)

@@ -10,7 +10,10 @@ from ._wire import Payment
 
 @dataclass(frozen=True)
 class VoidSale:
-    """A sale whose proof has become void after its answer was released. The payment may still settle."""
+    """A sale whose proof has become void after its answer was released. The payment may still settle.
+
+    `amount` is what the payee has received, without any shares.
+    """
 
     id: str
     payer: str

@@ -15,6 +15,7 @@ from x402.http.clients.httpx import PaymentError as UpstreamError
 from .. import intent
 from .._fees import fee_at
 from ..errors import IntentError, ParadoxError
+from ..splitting import Split, scale, shares_of, total_of
 
 # The longest PAYMENT-SIGNATURE header, and the longest body that is sold or bought, which both sides hold in memory.
 MAX_HEADER_BYTES = 32 << 10
@@ -26,6 +27,8 @@ RETENTION = 600
 # The fields of `_meta` in which an MCP call has its payment, and its result the outcome.
 PAYMENT_META = "x402/payment"
 OUTCOME_META = "x402/payment-response"
+# The `v` of a payment without shares, by that of one with shares in the same form.
+_WITHOUT_SHARES = {6: 1, 7: 3}
 
 
 class PaymentError(ParadoxError, UpstreamError):  # Upstream would wrap an error of any other class.
@@ -47,6 +50,11 @@ class Payment:
 
     id: str
     intent: intent.Intent
+
+    @property
+    def price(self) -> int:
+        """Returns what it costs in base units, with its shares and without its fee."""
+        return total_of(self.intent)
 
     @property
     def until(self) -> int:
@@ -93,7 +101,7 @@ def final_of(network: intent.Network, ceiling: Payment, amount: int) -> intent.I
 
     Several rates can give the ceiling's fee. It takes the oldest, which a seller with an older file knows too."""
     i = ceiling.intent
-    fitting = (bps for bps in network.rates(i["expires"]) if fee_at(bps, i["amount"]) == i.get("fee", 0))
+    fitting = (bps for bps in network.rates(i["expires"]) if fee_at(bps, ceiling.price) == i.get("fee", 0))
     return next((_final_at(bps, ceiling, amount) for bps in fitting), None)
 
 
@@ -101,7 +109,7 @@ def read_final(network: intent.Network, ceiling: Payment, amount: int, signature
     """Returns the final payment that a signature is for, or None.
 
     It needs no rate of the file. Those that give the ceiling's fee give at most two fees for a lower amount."""
-    most, fee = ceiling.intent["amount"], ceiling.intent.get("fee", 0)
+    most, fee = ceiling.price, ceiling.intent.get("fee", 0)
     for bps in {-(-fee * 10_000 // most), ((fee + 1) * 10_000 - 1) // most} if isinstance(signature, str) else ():
         with contextlib.suppress(IntentError):
             text = intent.to_json(network, _final_at(bps, ceiling, amount) | {"sig": signature})
@@ -112,9 +120,13 @@ def read_final(network: intent.Network, ceiling: Payment, amount: int, signature
 
 def _final_at(bps: int, ceiling: Payment, amount: int) -> intent.Intent:
     """The network takes only one of a ceiling and its final payment, because they share a nonce."""
-    terms = {name: value for name, value in ceiling.intent.items() if name not in ("fee", "sig")}
-    fee = fee_at(bps, amount)
-    return terms | {"amount": amount, "memo": final_memo(ceiling)} | ({"fee": fee} if fee else {})
+    terms = {name: value for name, value in ceiling.intent.items() if name not in ("fee", "shares", "sig")}
+    shares = scale(shares_of(ceiling.intent), ceiling.price, amount)
+    if not shares and terms.get("v") in _WITHOUT_SHARES:
+        terms["v"] = _WITHOUT_SHARES[terms["v"]]
+
+    split, fee = Split(amount - sum(share.amount for share in shares), shares), fee_at(bps, amount)
+    return terms | split.fields() | {"memo": final_memo(ceiling)} | ({"fee": fee} if fee else {})
 
 
 def base_units_of(value: object) -> int | None:

@@ -1,7 +1,7 @@
 // Connects the seller's rules to upstream's resource server. Upstream ignores a hook that throws, so the hooks only note what they see,
 // and the facilitator decides.
 import { signingKey } from '@phantom-paradox/core';
-import type { Network } from '@phantom-paradox/core';
+import type { Network, Shares } from '@phantom-paradox/core';
 import type { FacilitatorClient, HTTPTransportContext } from '@x402/core/server';
 import type { PaymentPayload, PaymentRequirements, SchemeNetworkServer, SettleResponse } from '@x402/core/types';
 
@@ -14,6 +14,7 @@ import { failureOf, isOutage, reasonOf, refusalOf, successOf } from './outcomes.
 import { isUnguarded } from './routing.js';
 import { badPrice, checkTerms, duplicate, goesOn } from './sales.js';
 import type { Digests, Kept, KeptAnswer, Sale, Sales } from './sales.js';
+import { withSplits } from './splits.js';
 import { correctHonoStatus, isAborted, statusOf } from './web.js';
 import type { Passage, Wrappers } from './web.js';
 import { PaymentError, decodeHeader, encodeHeader, maxHeaderBytes, networkName } from './wire.js';
@@ -74,7 +75,7 @@ export class Adapter {
     };
   }
 
-  scheme(scheme: (typeof schemes)[number], dollar: string | undefined): SchemeNetworkServer {
+  scheme(scheme: (typeof schemes)[number], dollar: string | undefined, shares?: Shares): SchemeNetworkServer {
     return {
       scheme,
       defaultAssetTransferMethod: 'default',
@@ -82,7 +83,8 @@ export class Adapter {
       getAssetDecimals: (asset) => dollarDecimals(this.network, asset, dollar),
       dynamicExtraFields: ['realm'], // so that the facilitator sees another realm, and can name the cause
       parsePrice: async (price) => parsePrice(this.network, price, dollar),
-      enhancePaymentRequirements: async (offer) => ({ ...offer, extra: { ...offer.extra, realm: this.sales.realm } }),
+      enhancePaymentRequirements: async (offer) =>
+        withSplits(this.network, { ...offer, extra: { ...offer.extra, realm: this.sales.realm } }, shares),
       schemeHooks: {
         onBeforeVerify: async ({ paymentPayload, transportContext }) => {
           Object.assign(this.visit(paymentPayload), { transport: transportContext });
@@ -237,7 +239,7 @@ export class Adapter {
     this.sales.checkRealm(payload.accepted);
 
     visit.sale ??= { ...this.sales.read(payload.payload), ...(await this.wrappers.digestsOf(request)) };
-    checkTerms(visit.sale, offer);
+    checkTerms(this.network, visit.sale, offer);
     return visit.sale;
   }
 

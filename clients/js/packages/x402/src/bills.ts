@@ -1,5 +1,7 @@
 // The bill of `upto`, and the final payment that takes the place of a ceiling (docs/spec/x402.md).
-import { feeAt, fittingRates, intentTextBytes, parseSignature, textId, withFee } from '@phantom-paradox/core';
+import {
+  feeAt, fittingRates, intentTextBytes, parseSignature, scaleShares, textId, totalOf, withFee,
+} from '@phantom-paradox/core';
 import type { IntentId, Network, PayIntent } from '@phantom-paradox/core';
 
 import type { verifyNatively } from './signature.js';
@@ -24,11 +26,19 @@ export const finalMemoOf = (ceiling: IntentId): string => memoOf('bill', ceiling
  * rate, and several rates can give one fee. A payer signs the first, whose rate a seller with an older file knows too.
  */
 export function finalsOf(network: Network, ceiling: { readonly id: IntentId; readonly intent: PayIntent }, due: string): PayIntent[] {
-  const amount = BigInt(due);
+  const price = BigInt(due);
   const { kind, from, signer, to, mint, nonce, created, expires } = ceiling.intent;
-  const final = { kind, network: network.hash, from, ...(signer && { signer }), to, mint, amount, nonce, created, expires, memo: finalMemoOf(ceiling.id) };
-  const fees = new Set(fittingRates(network, ceiling.intent).map(({ bps }) => feeAt(bps, amount)));
-  return [...fees].map((fee) => withFee(final, fee));
+  const final = { kind, network: network.hash, from, ...(signer && { signer }), to, mint, nonce, created, expires, memo: finalMemoOf(ceiling.id) };
+  const fees = new Set(fittingRates(network, ceiling.intent).map(({ bps }) => feeAt(bps, price)));
+  return [...fees].map((fee) => withFee({ ...final, ...divideAs(ceiling.intent, price) }, fee));
+}
+
+/** Divides a lower price in the proportions of a ceiling. Shares round down, and the payee gets the rest. */
+function divideAs(ceiling: PayIntent, price: bigint): Pick<PayIntent, 'amount' | 'shares'> {
+  const scaled = scaleShares(ceiling.shares ?? [], totalOf(ceiling), price);
+  const shares = (ceiling.shares ?? []).map(({ to }) => ({ to, amount: scaled[to]! })).filter((s) => s.amount > 0n);
+  const amount = shares.reduce((rest, share) => rest - share.amount, price);
+  return shares.length === 0 ? { amount } : { amount, shares };
 }
 
 /** Returns the signed final payment that has come with a ceiling, or throws the bill. */

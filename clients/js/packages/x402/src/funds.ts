@@ -1,7 +1,7 @@
 // Keeps the open payments of a wallet within its confirmed funds and its session's limit.
-import { listedSessions, outlastLag, readSession } from '@phantom-paradox/client/internal';
+import { everything, listedSessions, outlastLag, readSession } from '@phantom-paradox/client/internal';
 import type { Session } from '@phantom-paradox/client/internal';
-import type { Action, IntentId, Key } from '@phantom-paradox/core';
+import type { Action, IntentId, Key, Share } from '@phantom-paradox/core';
 
 import { provenBy } from './link.js';
 import type { Link } from './link.js';
@@ -12,8 +12,9 @@ export interface Charge {
   readonly from: Key;
   readonly signer: Key;
   readonly to: Key;
+  readonly shares?: readonly Share[] | undefined;
   readonly mint: Key;
-  /** Amount and fee, in base units. */
+  /** Amount, shares and fee, in base units. */
   readonly cost: bigint;
   /** The nonce and the id, which a payer adds once it has them. */
   nonce?: bigint;
@@ -29,6 +30,8 @@ interface Hold {
 /** What a node reports of a wallet's mint, in base units. */
 interface Reading {
   readonly funds: bigint | undefined;
+  /** The wallet has an entry, and is not closing it. */
+  readonly isPayable: boolean;
   readonly session: Session | undefined;
 }
 
@@ -101,7 +104,11 @@ export class Funds {
     return this.link.nodes.ask({ path: `/api/wallets/${wallet}?limit=1` }, (a) => {
       const entry = a.objects('entries').find((e) => e.text('mint') === mint);
       const session = listedSessions(a).find((s) => s.text('key') === signer && s.text('mint') === mint);
-      return { funds: entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable'), session: session && readSession(session) };
+      const funds = entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable');
+
+      // The fee owner's entries have the number 0, and are never closed.
+      const isClosing = entry?.raw('requested') === `${everything}` && entry.raw('number') !== 0;
+      return { funds, isPayable: entry !== undefined && !isClosing, session: session && readSession(session) };
     });
   }
 
@@ -162,7 +169,7 @@ export class Funds {
     return review;
   }
 
-  private shortage({ from, signer, to, cost }: Charge, { funds, session }: Reading, open: readonly Hold[]): PaymentError | undefined {
+  private shortage({ from, signer, to, shares = [], cost }: Charge, { funds, session }: Reading, open: readonly Hold[]): PaymentError | undefined {
     const sum = (holds: readonly Hold[]): bigint => holds.reduce((total, h) => total + h.charge.cost, 0n);
     if (funds === undefined) {
       return new PaymentError('no_entry', `${from} has no entry for this mint; deposit first`);
@@ -180,8 +187,10 @@ export class Funds {
       if (!this.actions.every((action) => session.actions.includes(action))) {
         return new PaymentError('action_not_allowed', `the session must allow ${this.actions.join(' and ')}`);
       }
-      if (session.standing?.payees.length && !session.standing.payees.includes(to)) {
-        return new PaymentError('action_not_allowed', `${to} is not among the payees of the key's budget`);
+      const allowed = session.standing?.payees ?? [];
+      const missing = [to, ...shares.map((share) => share.to)].find((payee) => !allowed.includes(payee));
+      if (allowed.length > 0 && missing !== undefined) {
+        return new PaymentError('action_not_allowed', `${missing} is not among the payees of the key's budget`);
       }
       if (session.expires <= this.link.settings.clock.now() / 1000 + this.link.window) {
         return new PaymentError('session_expired', 'the session ends within the window; open another one');

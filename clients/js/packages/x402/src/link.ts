@@ -1,6 +1,6 @@
 // What both sides ask of the nodes. Only a proof makes an intent count.
 import type { IntentStatus, ParadoxClientConfig } from '@phantom-paradox/client';
-import { NetworkTime, Nodes, configError, exchangeNatively, fetchStatus, isStalled, readConfirmed, readResult, sendPatiently, sendingError, settle } from '@phantom-paradox/client/internal';
+import { NetworkTime, Nodes, configError, demandShares, exchangeNatively, fetchStatus, isStalled, readConfirmed, readResult, sendPatiently, sendingError, settle } from '@phantom-paradox/client/internal';
 import type { Answer, Settings, Submitted } from '@phantom-paradox/client/internal';
 import { PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, encodeIntentList, isParadoxError } from '@phantom-paradox/core';
 import type { IntentId, Key, RefusalCode, SignedIntent, Slice } from '@phantom-paradox/core';
@@ -56,6 +56,11 @@ export class Link {
       const [next, taken] = [a.amount('next'), a.textOr('taken', '')];
       return { floor: a.amount('floor'), isTaken: (nonce) => next === 0n || nonce < next || taken[Number(nonce - next)] === '1' };
     });
+  }
+
+  /** Throws unless the network's rules have shares. It asks a node only if the network file lacks them. */
+  demandShares(): Promise<void> {
+    return demandShares({ settings: this.settings, nodes: this.nodes, signal: undefined }, 'shares');
   }
 
   /** Asks all nodes, until one has a confirmation or a receipt. */

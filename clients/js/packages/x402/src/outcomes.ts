@@ -1,4 +1,5 @@
 // What a seller reports of a payment, over HTTP and MCP alike.
+import { totalOf } from '@phantom-paradox/core';
 import type { Network } from '@phantom-paradox/core';
 import type { SettleResponse } from '@x402/core/types';
 
@@ -24,7 +25,7 @@ export const reasonOf = ({ code, message }: PaymentError): string => (code === '
 
 /** Returns the outcome of a sale. `paid` is the proven payment, and missing at the price 0. */
 export function successOf(network: Network, { intent }: Payment, paid: Payment | undefined): SettleResponse {
-  return { success: true, network: networkName(network), transaction: paid?.id ?? '', payer: intent.from, amount: `${paid?.intent.amount ?? 0}` };
+  return { success: true, network: networkName(network), transaction: paid?.id ?? '', payer: intent.from, amount: `${paid ? totalOf(paid.intent) : 0}` };
 }
 
 /** Returns the outcome of a refusal or a bill. */

@@ -21,7 +21,10 @@ export interface Purchase {
   readonly url: string;
   readonly payee: Key;
   readonly mint: Key;
-  /** What was charged, in base units. While the purchase is open, `amount` is the most that can be, and `fee` is 0. */
+  /**
+   * What was charged, in base units. `amount` is the whole price, with any shares. While the purchase is open, it is
+   * the most that can be charged, and `fee` is 0.
+   */
   readonly amount: bigint;
   readonly fee: bigint;
   /** When the attempt began, in unix seconds. */

@@ -1,6 +1,6 @@
 // The payer's rules for a call with a reference: one attempt at a time, which any process can join, and a new one only after it has ended unpaid.
 import { margin } from '@phantom-paradox/client/internal';
-import { PARADOX_ERROR__CLIENT__INVALID_CONFIG, isParadoxError, signingKey } from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__INVALID_CONFIG, isParadoxError, signingKey, totalOf } from '@phantom-paradox/core';
 import type { IntentId, Key, PayIntent } from '@phantom-paradox/core';
 
 import { digestOf } from './answers.js';
@@ -127,8 +127,9 @@ export class References {
     const steps: { held?: PayIntent; isClaimed?: boolean } = {};
     const claimant: Claimant = {
       holdNonce: async (intent) => (await this.holds.hold(intent)) && Boolean((steps.held = intent)),
-      claim: async ({ to: payee, mint, amount, created }) => {
-        const terms = { payee, mint, amount: `${amount}`, time: Number(created) };
+      claim: async (intent) => {
+        const { to: payee, mint, created } = intent;
+        const terms = { payee, mint, amount: `${totalOf(intent)}`, time: Number(created) };
         steps.isClaimed = await attempt.add('claim', { reference, ...this.purchases.owner, method, url, digest, ...terms });
         if (!steps.isClaimed) {
           throw new Error('another call has claimed the attempt');

@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ParadoxClientConfig } from '@phantom-paradox/client';
 import { configError } from '@phantom-paradox/client/internal';
 import { parseKey } from '@phantom-paradox/core';
+import type { Key, Shares } from '@phantom-paradox/core';
 import type { FacilitatorClient } from '@x402/core/server';
 import type { SchemeNetworkServer } from '@x402/core/types';
 
@@ -14,6 +15,7 @@ import { Link } from './link.js';
 import { guardAllCopies, guardRoutes } from './routing.js';
 import { Sales, digestsOf } from './sales.js';
 import type { BookedSale, KeptAnswer, PaidRequest } from './sales.js';
+import { walletsOf } from './splits.js';
 import type { SellerStore } from './store.js';
 import { watchMcpServers } from './toolsdk.js';
 import { sellTool } from './toolseller.js';
@@ -28,6 +30,11 @@ import { decodeHeader, networkName } from './wire.js';
 export interface SellerConfig extends Omit<ParadoxClientConfig, 'store'> {
   /** The payee, whose entry is checked at the start. */
   readonly payTo: string;
+  /**
+   * The parts of every price that go to other wallets, such as `{ [platform]: '10%' }`. A route's `extra.shares` or a
+   * tool's `shares` take their place.
+   */
+  readonly shares?: Shares | undefined;
   /** All processes of a seller must share it. */
   readonly store: SellerStore;
   /** The mint of prices such as `$0.01`, by its symbol or its key. */
@@ -72,8 +79,10 @@ export interface Seller {
 const watchEvery = 10;
 const sweepEvery = 60_000;
 
-/** Makes a seller. It fails unless the network has a window and the payee has an entry. */
-export async function createSeller({ payTo, store, dollar, onSale, onVoid = warnOfVoid, httpServer, ...config }: SellerConfig): Promise<Seller> {
+/** Makes a seller. It fails unless the network has a window and each payee has an entry. */
+export async function createSeller(
+  { payTo, shares, store, dollar, onSale, onVoid = warnOfVoid, httpServer, ...config }: SellerConfig,
+): Promise<Seller> {
   await Promise.all([guardAllCopies(), watchMcpServers()]);
   if (httpServer !== undefined) {
     guardRoutes(httpServer);
@@ -83,8 +92,10 @@ export async function createSeller({ payTo, store, dollar, onSale, onVoid = warn
   const watch = new VoidWatch(link, onVoid);
   const sales = new Sales(link, store, watch, onSale);
   const { network } = link.settings;
-  if (!(await Promise.all(network.mints.map((m) => sales.hasEntry(parseKey(payTo), m.mint)))).includes(true)) {
-    throw configError('payTo', `${payTo} has no entry in the vault, so it cannot be paid; deposit once, or run \`paradox wallet open\`. What is paid stays in the vault, so an exchange does not get it`);
+  await demandEntry(link, sales, 'payTo', parseKey(payTo));
+  for (const wallet of walletsOf(network, payTo, shares)) {
+    await link.demandShares();
+    await demandEntry(link, sales, 'shares', wallet);
   }
 
   const closed = new AbortController();
@@ -100,9 +111,9 @@ export async function createSeller({ payTo, store, dollar, onSale, onVoid = warn
   return {
     network: networkName(network),
     facilitator: adapter.facilitator(),
-    scheme: adapter.scheme('exact', dollar),
-    upto: adapter.scheme('upto', dollar),
-    tool: (terms, handler) => sellTool({ link, sales, payTo, dollar }, terms, handler),
+    scheme: adapter.scheme('exact', dollar, shares),
+    upto: adapter.scheme('upto', dollar, shares),
+    tool: (terms, handler) => sellTool({ link, sales, payTo, dollar, shares }, terms, handler),
     repeat: (header, request) => adapter.repeat(header, async () => digestsOf(request), { probe: true }),
     middleware: (request, response, next) => {
       const { headers, method = 'GET', protocol, originalUrl, body } = request;
@@ -121,6 +132,13 @@ export async function createSeller({ payTo, store, dollar, onSale, onVoid = warn
     next: (withX402) => wrappers.next(withX402),
     close: () => closed.abort(),
   };
+}
+
+/** Throws unless the wallet that an option names can be paid in some mint. */
+async function demandEntry(link: Link, sales: Sales, option: string, wallet: Key): Promise<void> {
+  if (!(await Promise.all(link.settings.network.mints.map((m) => sales.hasEntry(wallet, m.mint)))).includes(true)) {
+    throw configError(option, `${wallet} has no entry in the vault, so it cannot be paid; deposit once, or run \`paradox wallet open\`. What is paid stays in the vault, so an exchange does not get it`);
+  }
 }
 
 function sendKept(response: ServerResponse, { status, headers, body }: KeptAnswer): void {

@@ -10,7 +10,7 @@ export interface VoidSale {
   readonly id: IntentId;
   readonly payer: Key;
   readonly mint: Key;
-  /** Base units. */
+  /** What the payee has received, in base units, without any shares. */
   readonly amount: bigint;
   /** The height that had taken it. */
   readonly height: number;
