@@ -7,13 +7,14 @@ import { after, before, test as unbounded } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { networkOf } from '@phantom-paradox/core';
 import { openPurchaseStore } from '@phantom-paradox/x402';
 
 import { Purchases } from '../packages/x402/dist/purchases.js';
 import { readConfig } from '../packages/x402/dist/wallet/config.js';
 import { buyThroughKills } from './agent/kills.js';
-import { listen } from './agent/shop.js';
+import { Shop, listen } from './agent/shop.js';
 import { Stage, assertFails, command, goodsOf, ticketIn, words } from './agent/stage.js';
 import { deadline } from './network.js';
 
@@ -339,6 +340,51 @@ test('a daily budget says when it renews, and names a seller that is no payee', 
   assert.deepEqual([lowered.left, lowered.notPayees, shop.payments], ['0 TUSD', ['shop', 'current', 'web'], payments]);
   await assert.rejects(run(command, ['entry', ...flags({ key: key.file })]), { stdout: '', stderr: /would not work:\n {2}--seller shop: \w+ is not a payee of the budget/ });
   await wallet.host.close();
+});
+
+test('an agent buys calls with a commission, once its owner has named the platform', async () => {
+  const platform = (await net.fundedWallet('platform', 1)).signer;
+  await stage.until(async () => (await client.wallet(platform.address)).entries.length > 0);
+  const config = { network: net.file, nodes: net.nodes, pollInterval: 20 };
+  const market = await Shop.open({ ...config, shares: { [platform.address]: '10%' } }, till.signer.address);
+  stage.stops.push(market.close, market.seller.close);
+
+  const sellers = { seller: stage.listing('shop', market.url), api: stage.listing('web', new URL('/v1', market.url)) };
+  const key = await stage.newKey('commissions');
+  const setBudget = (...payees) => net.paradox(
+    'budget', 'set', key.address, '1', 'TUSD', '--per', 'day', ...payees.flatMap((payee) => ['--to', payee]),
+    '--key', owner.file, '--wait', 'settled', '--yes',
+  );
+  const [wallet, unlisted, listed] = await Promise.all([
+    stage.start({ ...sellers, key: key.file }), stage.start(sellers),
+    stage.start({ ...sellers, 'share-payee': platform.address }), setBudget(till.signer.address),
+  ]);
+
+  // An ordinary session can pay anyone, so only the wallet keeps a share from a stranger.
+  const question = 'commission';
+  const names = (cause) => new RegExp(`^shop shares its price with ${platform.address}, ${cause}.*Nothing was charged.$`);
+  assertFails(await unlisted.call('shop__fixed', { question }), names("which the wallet's owner has not listed"));
+  assertFails(await wallet.call('shop__fixed', { question }), names('which the budget does not have'));
+  assert.equal(market.payments, 0);
+  await charging(fixedCost, async () => goodsOf(await listed.call('web__request', { path: '/ask' })));
+
+  await setBudget(till.signer.address, platform.address);
+  assertFails(await wallet.call('shop__dear', { question, price: '1' }), /asks for up to 0.010001 TUSD/);
+  assert.match(words(await wallet.call('shop__fixed', { question })), /has paid 0.001 TUSD and a fee of 0.000001 TUSD/);
+  goodsOf(await wallet.call('shop__metered', { question, price: '3000' }));
+  assert.deepEqual([(await wallet.books()).total, await used(key)], ['0.004004 TUSD', fixedCost + meteredCost]);
+
+  const sales = [...market.sales.values()];
+  const parts = (amount, share) => [amount, [{ to: platform.address, amount: share }]];
+  assert.deepEqual(sales.map(({ amount, shares }) => [amount, shares]), [parts(900n, 100n), parts(900n, 100n), parts(2700n, 300n)]);
+
+  // Each payee refunds what it has received.
+  const { id } = sales.at(-1);
+  const refunding = createParadoxClient({ ...config, store: createMemoryStore() });
+  await refunding.waitFor(id, 'settled');
+  const refunds = await Promise.all([till.signer, platform].map((signer) => refunding.refund(id, { signer, from: signer.address })));
+  assert.deepEqual(refunds.map(({ signed }) => signed.amount), [2700n, 300n]);
+  await Promise.all([wallet, unlisted, listed].map(({ host }) => host.close()));
 });
 
 test('agents get their own answers through kills, and all books agree', async (t) => {

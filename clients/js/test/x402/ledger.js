@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 /** Returns the proven payments of the stage's wallet, the oldest first. `id` and `amount` are texts, also in `shares`. */
 export async function ledgerOf ({ net, wallet }) {
   const [rows, shares] = [new Map(), new Map()];
-  const note = (row) => (row.leg === 'share' ? shares.set(`${row.id} ${row.to}`, row) : rows.set(row.id, row));
+  const note = (row) => (row.leg === 'share' ? shares.set(`${row.id} ${row.counterparty}`, row) : rows.set(row.id, row));
   for (let after = ''; after !== undefined;) {
     const response = await fetch(`${net.nodes[0]}/api/wallets/${wallet.signer.address}/history?kind=pay&limit=100${after && `&after=${encodeURIComponent(after)}`}`);
     assert.equal(response.status, 200, 'want a page of the history');
@@ -13,7 +13,7 @@ export async function ledgerOf ({ net, wallet }) {
     after = page.next || undefined;
   }
 
-  const sharesOf = ({ id }) => [...shares.values()].filter((row) => row.id === id).map(({ to, amount }) => ({ to, amount }));
+  const sharesOf = ({ id }) => [...shares.values()].filter((row) => row.id === id).map(({ counterparty: to, amount }) => ({ to, amount }));
   return [...rows.values()].sort((a, b) => a.nonce - b.nonce).map((row) => ({ ...row, shares: sharesOf(row) }));
 }
 

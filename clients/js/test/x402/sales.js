@@ -331,7 +331,11 @@ async function refusalOf (stage, over, { splits, change = () => ({}), ...details
   };
 
   assert.equal((await over.buy(stage, details)).goods, undefined);
-  await assertCancelled(stage);
+
+  // The network may refuse the payment for its shares, so only its nonce shows the cancel.
+  const { from, signer = from, nonce } = stage.intentOf();
+  const { next } = await (await fetch(`${stage.net.nodes.at(-1)}/api/user/nonce?wallet=${from}&signer=${signer}`)).json();
+  assert.ok(BigInt(next) > nonce, `got the next nonce ${next}, want ${nonce} used`);
   return seen.reason;
 }
 
@@ -436,7 +440,7 @@ const shares = [
   },
   ...[
     {
-      name: "shares: the seller's hold for every price", runs: 2, charged: [2450, 50, 800, 200],
+      name: "shares: those of the seller apply to every price", runs: 2, charged: [2450, 50, 800, 200],
       play: async (stage, over) => {
         assertBought(stage, await over.buy(stage), 2500);
         stage.priceOf = () => undefined;
