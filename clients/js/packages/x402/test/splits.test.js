@@ -46,7 +46,8 @@ function configOf (version, entries) {
   /** @type {(url: unknown) => Promise<Response>} */
   const fetch = async (url) => Response.json({
     name: network.name, hash: networkOf(given).hash, max_age: file.maxAge, amendments: [],
-    sessions: [], entries: `${url}`.includes(platform.address) ? entries : [entryOf('0')],
+    time: Math.floor(Date.now() / 1000), sessions: [],
+    entries: `${url}`.includes(platform.address) ? entries : [entryOf('0')],
   });
   return { nodes: ['http://127.0.0.1:1'], network: given, fetch };
 }
