@@ -1,4 +1,4 @@
-"""Times the first opening of an outbox that the last release has written.
+"""Times the first opening of an outbox that 0.11.0 has written.
 
 python migration_driver.py [10000 100000]
 """
@@ -11,7 +11,7 @@ import time
 
 from lives.book import PLAYER, WALLET
 from lives.life import FILE_STORE, living
-from lives.releases import LAST_RELEASE, load_release
+from lives.releases import BEFORE_MARKS, load_release
 from paradox import Outbox
 
 COPIES = """
@@ -20,7 +20,7 @@ INSERT INTO intents SELECT hex(randomblob(32)), name || k, named, wish, key, k, 
 FROM intents, copies"""
 
 with tempfile.TemporaryDirectory() as directory:
-    release = load_release(LAST_RELEASE, directory)
+    release = load_release(BEFORE_MARKS, directory)
 
     for count in map(int, sys.argv[1:] or ["10000", "100000"]):
         with living(1, [release], FILE_STORE) as life:

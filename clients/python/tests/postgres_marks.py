@@ -28,8 +28,8 @@ class Rows(WithAStore):
         self.assertRaises(EarlierPaymentsError, self.send, client)
         self.assertEqual(self.marks(), [])
 
-    def test_pruning_keeps_the_exemption_of_the_last_release(self) -> None:
-        self.send(self.start(self.old))
+    def test_pruning_keeps_the_exemption_of_0_11_0(self) -> None:
+        self.send(self.start(self.older))
         ageing = "UPDATE paradox.wishes SET expires = 1, written = '2020-01-01' WHERE outbox = %s"
         connection().execute(ageing, [self.place])
         self.assertEqual(self.start().outbox.prune(days=1), 1)

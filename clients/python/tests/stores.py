@@ -11,7 +11,7 @@ from typing import Any
 
 import paradox
 from lives.book import FILE, FILE_TEXT, PLAYER, WALLET
-from lives.releases import LAST_RELEASE, load_release
+from lives.releases import BEFORE_MARKS, LAST_RELEASE, load_release
 from lives.world import World
 
 POOLER = os.environ.get("PARADOX_TEST_POOLER")
@@ -24,13 +24,16 @@ def connection() -> Any:
 
 
 class WithAStore(unittest.TestCase):
-    """`old` is the last release. All outboxes of a test have one place, until it calls `lose`."""
+    """`old` is the last release, and `older` is 0.11.0. A test's outboxes have one place, until it calls `lose`."""
 
     old: ModuleType
+    older: ModuleType
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.old = load_release(LAST_RELEASE, cls.enterClassContext(tempfile.TemporaryDirectory()))
+        directory = cls.enterClassContext(tempfile.TemporaryDirectory())
+        cls.old = load_release(LAST_RELEASE, directory)
+        cls.older = load_release(BEFORE_MARKS, directory)
 
     def setUp(self) -> None:
         self.directory = self.enterContext(tempfile.TemporaryDirectory())

@@ -46,7 +46,7 @@ class References(WithBudgets):
         }
 
     def test_a_reference_is_paid_once_across_a_new_file_in_every_stage(self) -> None:
-        for release, stage, rate, has_ended in itertools.product((paradox, self.old), self.stages(), (0, 30), (0, 1)):
+        for release, stage, rate, has_ended in itertools.product((paradox, self.older), self.stages(), (0, 30), (0, 1)):
             with self.subTest(stage, release=release.__name__, rate=rate, has_ended=has_ended):
                 self.setUp()
                 self.stages()[stage](self.start(release))
@@ -135,7 +135,7 @@ class References(WithBudgets):
     if not POOLER:  # PostgreSQL serves no buys, and has no payments without a reference.
 
         def test_a_buy_keeps_its_reference_and_its_nonce(self) -> None:
-            for release in paradox, self.old:
+            for release in paradox, self.older:
                 self.setUp()
                 seller = self.elsewhere()
                 (ask,) = seller.submit(seller.ask(PLAYER, f"{PLAYER.address}/bow", "USDC", "1", reference="bow"))
@@ -150,7 +150,7 @@ class References(WithBudgets):
 
         def test_a_stored_payment_without_a_reference_is_reopened_by_an_heir_at_another_fee(self) -> None:
             with mock.patch.object(self.node, "fault", "is full"):
-                self.assertRaises(Exception, self.send, self.start(self.old))  # noqa: B017
+                self.assertRaises(Exception, self.send, self.start(self.older))  # noqa: B017
             with contextlib.closing(sqlite3.connect(self.place)) as db, db:  # as 0.10.0 has stored it
                 db.execute("UPDATE intents SET named = 0, name = 'random', state = 'failed'")
 

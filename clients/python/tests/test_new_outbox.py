@@ -56,7 +56,7 @@ class Vectors(WithAStore):
         """Fills the outbox, and returns the real id of each row of the history."""
         ids = {row["id"]: row["id"] for row in given["history"]}
         if given.get("mark") == "exempt":
-            self.start(self.old).sign(WALLET, ISSUE)
+            self.start(self.older).sign(WALLET, ISSUE)
         if given.get("mark") == "key":
             self.start().sign(WALLET, ISSUE)
         for row in given["history"]:
@@ -178,8 +178,8 @@ class Losses(WithAStore):
         self.send(self.start())
         self.want_paid(3)
 
-    def test_an_outbox_of_the_last_release_is_exempt_although_it_has_forgotten(self) -> None:
-        old = self.start(self.old)
+    def test_an_outbox_of_0_11_0_is_exempt_although_it_has_forgotten(self) -> None:
+        old = self.start(self.older)
         old.wait(self.send(old))
         old.outbox.forget("prize")
         self.send(self.elsewhere(), "tip")
@@ -189,9 +189,9 @@ class Losses(WithAStore):
             self.send(self.start(), reference)
         self.want_paid(4)
 
-    def test_an_outbox_that_the_last_release_has_only_opened_is_new(self) -> None:
+    def test_an_outbox_that_0_11_0_has_only_opened_is_new(self) -> None:
         self.pay_and_lose()
-        self.start(self.old).outbox.attempts("prize")
+        self.start(self.older).outbox.attempts("prize")
         self.stop(self.start())
 
     def test_a_relative_path_is_resolved_once(self) -> None:

@@ -26,7 +26,7 @@ class ObjectId:
 
 class Networks(WithAStore):
     def test_a_reference_of_another_network_stops_whichever_release_has_stored_it(self) -> None:
-        for reference, client in ("old prize", lambda: self.start(self.old)), ("prize", self.start):
+        for reference, client in ("old prize", lambda: self.start(self.older)), ("prize", self.start):
             paid = self.send(client(), reference)
             successor = self.start(network=SUCCESSOR)
             with self.subTest(reference), self.assertRaises(ReferenceConflictError) as caught:
@@ -66,8 +66,8 @@ class Keys(WithAStore):
         self.refuse(self.start(), "session_volume")
         self.assertFalse(self.takes_over(), "a second key has taken the reference")
 
-    def test_a_refusal_that_the_last_release_has_stored_may_have_had_any_cause(self) -> None:
-        self.refuse(self.start(self.old), "no_entry")
+    def test_a_refusal_that_0_11_0_has_stored_may_have_had_any_cause(self) -> None:
+        self.refuse(self.start(self.older), "no_entry")
         self.assertFalse(self.takes_over(), "a second key has taken the reference")
         self.refuse(self.start(), "session_volume")
         self.assertFalse(self.takes_over(), "a second key has taken the reference after its repeat")
@@ -77,9 +77,9 @@ class Keys(WithAStore):
 
 
 class Types(WithAStore):
-    def test_a_named_type_keeps_the_text_of_the_last_release(self) -> None:
+    def test_a_named_type_keeps_the_text_of_0_11_0(self) -> None:
         references = 7, 2**70, uuid.UUID(int=7), ObjectId(), enum.IntEnum("Prize", "GOLD").GOLD, "refund at 0x7"
-        old = self.start(self.old)
+        old = self.start(self.older)
         want = [self.send(old, reference).id for reference in references]
         self.assertEqual([self.send(self.start(), reference).id for reference in references], want)
 
@@ -92,7 +92,7 @@ class Types(WithAStore):
         self.want_paid(0)
 
     def test_the_refusal_says_whether_the_printed_text_is_paid(self) -> None:
-        old, elsewhere = self.start(self.old), self.elsewhere()
+        old, elsewhere = self.start(self.older), self.elsewhere()
         order = elsewhere.wait(elsewhere.send(PLAYER, WALLET.address, "USDC", "2", reference="order")).id
         paid = old.wait(self.send(old, 2.0**60)).id
         refund = old.wait(old.refund(WALLET, order, "1", reference=1.5)).id

@@ -10,7 +10,7 @@ from unittest import mock
 import paradox
 from lives.book import PLAYER, WALLET
 from lives.life import FILE_STORE, living
-from lives.releases import LAST_RELEASE, load_release
+from lives.releases import BEFORE_MARKS, load_release
 from paradox import IntentError, Outbox, _schema
 
 COPIES = """
@@ -24,7 +24,7 @@ def send(client: Any, reference: str) -> Any:
 
 class Releases(unittest.TestCase):
     def setUp(self) -> None:
-        self.old = load_release(LAST_RELEASE, self.enterContext(tempfile.TemporaryDirectory()))
+        self.old = load_release(BEFORE_MARKS, self.enterContext(tempfile.TemporaryDirectory()))
         self.life = self.enterContext(living(1, [self.old], FILE_STORE))
         self.running = self.life.clients["first"]
         self.paid = send(self.running, "prize").id

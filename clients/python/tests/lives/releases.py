@@ -10,6 +10,7 @@ from types import ModuleType
 
 ROOT = Path(__file__).parents[4]
 LAST_RELEASE = (ROOT / "test/compat/releases.txt").read_text().split()[-1]
+BEFORE_MARKS = "96c95390"  # 0.11.0, whose outboxes have the earlier schema and no marks of their keys
 
 
 def load_release(commit: str, directory: str) -> ModuleType:
