@@ -75,11 +75,10 @@ type amending struct {
 	jobs int
 }
 
-func startAmending(t *testing.T, clients tree, flags ...string) *amending {
+func startAmending(t *testing.T, clients tree) *amending {
 	current := checkout(t)
 	a := &amending{fixture: &fixture{dir: t.TempDir()}, clients: clients}
-	flags = append(flags, "--members 2 --observers 1 --intents 0 --network-version 2")
-	a.net = startNetwork(t, current, a.dir, strings.Join(flags, " "))
+	a.net = startNetwork(t, current, a.dir, "--members 2 --observers 1 --intents 0 --network-version 2")
 	a.rules = a.network(t)
 
 	for _, name := range []string{"payee", "net/you/wallet", goLanguage, javaScript, python} {

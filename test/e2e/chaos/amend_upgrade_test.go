@@ -15,9 +15,6 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// beforeAmendments is the last release that knows no amendments, 0.11.0.
-const beforeAmendments = "96c953906e881a2353d62716b9739957c6b513f1"
-
 // switchTo stops a node, and waits until its supervisor has started it from the binary that a link names now.
 func (w *world) switchTo(t *testing.T, link, binary string, node int) {
 	t.Helper()
@@ -45,13 +42,13 @@ func copyFile(t *testing.T, from, to string) {
 	output(t, ".", "cp", from, to)
 }
 
-// TestUpgradeAfterAnAdoption lets three members adopt while the fourth runs 0.11.0. That one halts. Once it is
-// upgraded, it votes again without a command, and 0.11.0 asks for the newer version on its home.
+// TestUpgradeAfterAnAdoption lets three members adopt the latest version while the fourth runs the last release. That
+// one halts. Once it is upgraded, it votes again without a command, and the last release refuses its home.
 func TestUpgradeAfterAnAdoption(t *testing.T) {
 	const late = 3
 
 	current := os.Getenv(binaryEnv)
-	released := strings.TrimSpace(string(output(t, "../../..", ".ci/released", beforeAmendments)))
+	released := strings.TrimSpace(string(output(t, "../../..", ".ci/released")))
 	old := filepath.Join(released, "bin", "paradox")
 	binary := filepath.Join(t.TempDir(), "paradox")
 
@@ -72,7 +69,7 @@ func TestUpgradeAfterAnAdoption(t *testing.T) {
 	stop := p.run(t, r)
 	w.goesOn(t, "the upgrade of three members", w.all()...)
 
-	w.approveAmendment(t, network.Amendment{MaxItems: 2 * w.file.Params.MaxItems})
+	w.approveAmendment(t, network.Amendment{Version: network.Version})
 	w.inEpoch(t, 1, 0, 1, 2)
 	eventually(t, goOnWait, func(context.Context) string {
 		log, err := os.ReadFile(filepath.Join(w.home, "logs", w.nodes[late].Name+".log"))
@@ -101,6 +98,6 @@ func TestUpgradeAfterAnAdoption(t *testing.T) {
 	export := exec.CommandContext(t.Context(), old, "snapshot", "export", filepath.Join(t.TempDir(), "snapshot"),
 		"--home", filepath.Join(w.home, "nodes", w.nodes[late].Name))
 	if said, _ := export.CombinedOutput(); !strings.Contains(string(said), "newer version") {
-		t.Errorf("0.11.0 on an amended home: got %q, want it to ask for the newer version", said)
+		t.Errorf("the last release on an amended home: got %q, want it to ask for the newer version", said)
 	}
 }
