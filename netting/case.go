@@ -32,6 +32,9 @@ type Move struct {
 	Fee    uint64 // on top of Amount, to the fee account
 	Nonce  uint64
 
+	// Shares come out of Amount, and To receives the rest. Their order means nothing.
+	Shares []Share
+
 	Item        string // what a sale delivers: unique if the case lists it, else a fungible asset
 	Quantity    uint64 // base units of a fungible Item; 1 for a unique one
 	SellerNonce uint64 // orders the seller's queue
@@ -79,7 +82,7 @@ type Reason uint8
 // The reasons.
 const (
 	Accepted     Reason = iota // not a reason: the move was accepted
-	Invalid                    // nothing moves, payer is payee, negative, or a unique item where a mint must stand
+	Invalid                    // nothing moves, payer is payee, negative, an item as a mint, or shares that leave nothing
 	Replay                     // nonce at or below the floor, or used
 	Equivocation               // another move of the same from, signer and nonce has the smaller rank
 	AskTaken                   // another buy of the same ask has the smaller rank

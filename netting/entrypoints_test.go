@@ -29,7 +29,8 @@ func TestEntrancesAgree(t *testing.T) {
 			for i := w; i < entranceCases && !t.Failed(); i += workers {
 				rng := rand.New(rand.NewPCG(uint64(i), 12))
 				c := padded(randomShape(rng).random(rng))
-				if got, want := keyed.NetKeyed(keyedOf(c)), named.Net(c); !reflect.DeepEqual(got, want) {
+				got, want := keyed.NetKeyed(keyedOf(c)), named.Net(withoutShares(c))
+				if !reflect.DeepEqual(got, want) {
 					t.Errorf("case %d over keys:\n%s\ngot  %s\nwant %s", i, c.JSON(), got.ExplainedJSON(), want.ExplainedJSON())
 				}
 
@@ -52,7 +53,8 @@ func TestEntrancesAgreeOnLargerCases(t *testing.T) {
 		s := randomShape(rng)
 		s.wallets, s.moves, s.items = 5+rng.IntN(400), 200+rng.IntN(10_000), rng.IntN(3)
 		c := padded(s.random(rng))
-		if got, want := keyed.NetKeyed(keyedOf(c)), named.Net(c); !reflect.DeepEqual(got, want) {
+		got, want := keyed.NetKeyed(keyedOf(c)), named.Net(withoutShares(c))
+		if !reflect.DeepEqual(got, want) {
 			t.Fatalf("case %d over keys: got %s, want %s", i, got.JSON(), want.JSON())
 		}
 		d := numberable(c)
@@ -101,6 +103,10 @@ func padded(c *Case) *Case {
 		for _, s := range []*string{&m.ID, &m.From, &m.To, &m.Asset} {
 			pad(s)
 		}
+		m.Shares = slices.Clone(m.Shares)
+		for k := range m.Shares {
+			pad(&m.Shares[k].To)
+		}
 		for _, s := range []*string{&m.Signer, &m.Item, &m.Ask} {
 			if *s != "" {
 				pad(s)
@@ -108,6 +114,15 @@ func padded(c *Case) *Case {
 		}
 	}
 	return c
+}
+
+// withoutShares leaves out what a Keyed cannot say.
+func withoutShares(c *Case) *Case {
+	d := c.withMoves(slices.Clone(c.Moves))
+	for i := range d.Moves {
+		d.Moves[i].Shares = nil
+	}
+	return d
 }
 
 func keyedOf(c *Case) *Keyed {
@@ -218,6 +233,14 @@ func (b *book) move(c *Case, m *Move) {
 		}
 		b.n.Sales = append(b.n.Sales, s)
 		out.Sale = uint32(len(b.n.Sales))
+	}
+	if len(m.Shares) > 0 {
+		var list []NumberedShare
+		for _, s := range m.Shares {
+			list = append(list, NumberedShare{Account: b.account(s.To, m.Asset), Amount: s.Amount})
+		}
+		b.n.Shares = append(b.n.Shares, list)
+		out.Shares = uint32(len(b.n.Shares))
 	}
 	b.n.Moves = append(b.n.Moves, out)
 }

@@ -35,13 +35,15 @@ const (
 	NotOneItem
 	BelowFloor
 	NonceUsed
+	SharesTakeAll
 )
 
 // String is the cause in words.
 func (c Cause) String() string {
 	words := [...]string{"", "nothing moves", "payer and payee are the same", "a number is negative",
 		"a unique item is not money",
-		"a unique item moves as one", "the nonce is at or below the floor", "the nonce is used"}
+		"a unique item moves as one", "the nonce is at or below the floor", "the nonce is used",
+		"the shares leave the payee nothing"}
 	if int(c) < len(words) {
 		return words[c]
 	}

@@ -96,8 +96,13 @@ func (f *Flows) AddToPair(from, to uint32, amount Int128) {
 func FlowsOf(c *Case, o *Outcome, asset string) *Flows {
 	f := NewFlows(asset, true)
 	for _, m := range c.AcceptedMoves(o) {
-		if m.Asset == asset && m.Amount > 0 {
-			f.Add(m.From, m.To, m.Amount)
+		if proceeds, _ := m.proceeds(); m.Asset == asset && proceeds > 0 {
+			f.Add(m.From, m.To, proceeds)
+		}
+		for _, s := range m.Shares {
+			if m.Asset == asset && s.Amount > 0 {
+				f.Add(m.From, s.To, s.Amount)
+			}
 		}
 		if m.Asset == asset && m.Fee > 0 {
 			f.AddFee(m.From, c.FeeAccount, m.Fee)

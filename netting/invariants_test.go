@@ -55,7 +55,7 @@ func (c *Case) withMoves(moves []Move) *Case {
 func uniqueIDs(c *Case) bool {
 	first := map[string]Move{}
 	for _, m := range c.Moves {
-		if old, ok := first[m.ID]; ok && old != m.normalized() {
+		if old, ok := first[m.ID]; ok && !reflect.DeepEqual(old, m.normalized()) {
 			return false
 		}
 		first[m.ID] = m.normalized()
@@ -223,6 +223,10 @@ func rename(c *Case) {
 		m := &c.Moves[i]
 		for _, s := range []*string{&m.ID, &m.From, &m.Signer, &m.To, &m.Asset, &m.Item, &m.Ask} {
 			fix(s)
+		}
+		m.Shares = slices.Clone(m.Shares) // Duplicates have the same list.
+		for k := range m.Shares {
+			fix(&m.Shares[k].To)
 		}
 	}
 	for i := range c.Balances {

@@ -3,6 +3,7 @@ package netting
 import (
 	"bytes"
 	"cmp"
+	"slices"
 )
 
 // What a case calls things, whichever kind of case it is. Only ties, explanations and outcomes ask.
@@ -67,5 +68,5 @@ func (n *Numbered) compare(a, b uint32) int {
 		cmp.Compare(x.Amount, y.Amount), cmp.Compare(x.Fee, y.Fee), cmp.Compare(x.FeeTo, y.FeeTo), cmp.Compare(x.Nonce, y.Nonce),
 		cmp.Compare(min(x.Sale, 1), min(y.Sale, 1)), cmp.Compare(s.Item, t.Item), cmp.Compare(s.Debit, t.Debit),
 		cmp.Compare(s.Credit, t.Credit), cmp.Compare(s.Quantity, t.Quantity), cmp.Compare(s.SellerNonce, t.SellerNonce),
-		cmp.Compare(s.Ask, t.Ask))
+		cmp.Compare(s.Ask, t.Ask), slices.CompareFunc(n.sharesOf(x), n.sharesOf(y), compareNumberedShares))
 }

@@ -260,6 +260,9 @@ func (e *Engine) causeOf(m *Move) Cause {
 	if m.Negative {
 		return NegativeNumber
 	}
+	if _, ok := m.proceeds(); !ok {
+		return SharesTakeAll
+	}
 	unique := func(asset string) uint32 {
 		if a, ok := e.assets.find(&e.hasher, asset); ok {
 			return e.asset[a].item

@@ -3,6 +3,7 @@ package netting
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 )
 
@@ -12,13 +13,13 @@ type shape struct {
 	sales, sessions, asks         bool
 	dirty                         bool // duplicates, equivocations, replays, invalid moves, crafted ids
 	huge                          bool // amounts around the ends of u64
-	fees                          bool
+	fees, shares                  bool
 }
 
 func randomShape(rng *rand.Rand) shape {
 	yes := func() bool { return rng.IntN(2) == 0 }
 	return shape{wallets: 2 + rng.IntN(6), assets: 1 + rng.IntN(3), items: rng.IntN(4), moves: 1 + rng.IntN(24),
-		sales: yes(), sessions: yes(), asks: yes(), dirty: yes(), huge: rng.IntN(4) == 0, fees: yes()}
+		sales: yes(), sessions: yes(), asks: yes(), dirty: yes(), huge: rng.IntN(4) == 0, fees: yes(), shares: yes()}
 }
 
 func name(prefix string, i int) string { return prefix + strconv.Itoa(i) }
@@ -78,6 +79,11 @@ func (s shape) move(rng *rand.Rand, i int, nonces map[string]uint64) Move {
 	if s.fees && rng.IntN(2) == 0 {
 		m.Fee = s.amount(rng, 3)
 	}
+	if s.shares && m.Amount > 3 {
+		for range rng.IntN(4) {
+			m.Shares = append(m.Shares, Share{To: name("w", rng.IntN(s.wallets)), Amount: rng.Uint64N(m.Amount / 3)})
+		}
+	}
 
 	if s.sales && rng.IntN(2) == 0 {
 		m.Kind = Sale
@@ -103,7 +109,7 @@ func (s shape) soil(rng *rand.Rand, c *Case) {
 	for range 1 + rng.IntN(6) {
 		m := c.Moves[rng.IntN(len(c.Moves))]
 
-		switch rng.IntN(9) {
+		switch rng.IntN(11) {
 		case 0: // an exact duplicate
 		case 1: // the same, said otherwise
 			if m.Signer == "" {
@@ -123,6 +129,11 @@ func (s shape) soil(rng *rand.Rand, c *Case) {
 			m.ID, m.Quantity, m.Amount = m.ID+"q", rng.Uint64N(3), 0
 		case 8:
 			m.ID, m.To = m.ID+"s", m.From
+		case 9: // a crafted id, whose shares may take everything
+			m.Shares = append([]Share{{To: "w1", Amount: s.amount(rng, 15)}}, m.Shares...)
+		case 10: // the same shares in another order
+			m.Shares = slices.Clone(m.Shares)
+			slices.Reverse(m.Shares)
 		}
 
 		c.Moves = append(c.Moves, m)

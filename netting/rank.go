@@ -94,7 +94,7 @@ func compareMoves(a, b *Move) int {
 		strings.Compare(x.To, y.To), strings.Compare(x.Asset, y.Asset), cmp.Compare(x.Amount, y.Amount),
 		cmp.Compare(x.Fee, y.Fee), cmp.Compare(x.Nonce, y.Nonce), strings.Compare(x.Item, y.Item),
 		cmp.Compare(x.Quantity, y.Quantity), cmp.Compare(x.SellerNonce, y.SellerNonce), strings.Compare(x.Ask, y.Ask),
-		cmp.Compare(boolToInt(x.Negative), boolToInt(y.Negative)))
+		cmp.Compare(boolToInt(x.Negative), boolToInt(y.Negative)), slices.CompareFunc(x.Shares, y.Shares, compareShares))
 }
 
 func boolToInt(b bool) int {
@@ -114,7 +114,8 @@ func (m *Move) normalized() Move {
 		p.Item, p.Quantity, p.SellerNonce, p.Ask = "", 0, 0, ""
 	}
 	if p.Negative {
-		p.Amount, p.Fee, p.Quantity = 0, 0, 0
+		p.Amount, p.Fee, p.Quantity, p.Shares = 0, 0, 0, nil
 	}
+	p.Shares = sortedShares(p.Shares)
 	return p
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/sha256"
+	"reflect"
 	"slices"
 	"strings"
 )
@@ -87,8 +88,9 @@ func (r *readable) collapse() {
 			m.Item, m.Quantity, m.SellerNonce, m.Ask = "", 0, 0, ""
 		}
 		if m.Negative { // of such a move no number counts
-			m.Amount, m.Fee, m.Quantity = 0, 0, 0
+			m.Amount, m.Fee, m.Quantity, m.Shares = 0, 0, 0, nil
 		}
+		m.Shares = slices.SortedFunc(slices.Values(m.Shares), compareShares)
 
 		rank := []byte(m.ID)
 		if len(r.c.Seed) > 0 {
@@ -101,7 +103,7 @@ func (r *readable) collapse() {
 		return cmp.Or(strings.Compare(a.From, b.From), strings.Compare(a.Signer, b.Signer), cmp.Compare(a.Nonce, b.Nonce),
 			rankOrder(&a, &b))
 	})
-	r.moves = slices.CompactFunc(r.moves, func(a, b readableMove) bool { return a.Move == b.Move })
+	r.moves = slices.CompactFunc(r.moves, func(a, b readableMove) bool { return reflect.DeepEqual(a.Move, b.Move) })
 	r.reason = make([]Reason, len(r.moves))
 }
 
@@ -117,7 +119,8 @@ func rankOrder(a, b *readableMove) int {
 		strings.Compare(a.From, b.From), strings.Compare(a.Signer, b.Signer), strings.Compare(a.To, b.To),
 		strings.Compare(a.Asset, b.Asset), cmp.Compare(a.Amount, b.Amount), cmp.Compare(a.Fee, b.Fee),
 		cmp.Compare(a.Nonce, b.Nonce), strings.Compare(a.Item, b.Item), cmp.Compare(a.Quantity, b.Quantity),
-		cmp.Compare(a.SellerNonce, b.SellerNonce), strings.Compare(a.Ask, b.Ask), cmp.Compare(neg(a), neg(b)))
+		cmp.Compare(a.SellerNonce, b.SellerNonce), strings.Compare(a.Ask, b.Ask), cmp.Compare(neg(a), neg(b)),
+		slices.CompareFunc(a.Shares, b.Shares, compareShares))
 }
 
 func (r *readable) isItemSale(m *readableMove) bool {
@@ -128,6 +131,13 @@ func (r *readable) isItemSale(m *readableMove) bool {
 func (r *readable) invalid(m *readableMove) bool {
 	_, moneyIsItem := r.unique[m.Asset]
 	nothing := m.Amount == 0 && m.Fee == 0 && m.Quantity == 0
+	var shared Int128
+	for _, s := range m.Shares {
+		shared = shared.AddUint64(s.Amount)
+	}
+	if len(m.Shares) > 0 && shared.Cmp(FromUint64(m.Amount)) >= 0 {
+		return true
+	}
 	return m.Negative || nothing || m.From == m.To || moneyIsItem || r.isItemSale(m) && m.Quantity != 1
 }
 
@@ -286,6 +296,9 @@ func (r *readable) effect(m *readableMove, add func(account, Int128)) {
 		add(account{to, asset}, FromUint64(amount))
 	}
 	leg(m.From, m.To, m.Asset, m.Amount)
+	for _, s := range m.Shares {
+		leg(m.To, s.To, m.Asset, s.Amount)
+	}
 	leg(m.From, r.c.FeeAccount, m.Asset, m.Fee)
 	if m.Kind == Sale {
 		leg(m.To, m.From, m.Item, m.Quantity)

@@ -78,7 +78,11 @@ func Statement(c *Case, o *Outcome, wallet string) []StatementLine {
 
 // legs calls leg with all that a move moves.
 func (m *Move) legs(feeAccount string, leg func(from, to, asset string, amount uint64)) {
-	leg(m.From, m.To, m.Asset, m.Amount)
+	proceeds, _ := m.proceeds()
+	leg(m.From, m.To, m.Asset, proceeds)
+	for _, s := range m.Shares {
+		leg(m.From, s.To, m.Asset, s.Amount)
+	}
 	leg(m.From, feeAccount, m.Asset, m.Fee)
 	if m.Kind == Sale {
 		leg(m.To, m.From, m.Item, m.Quantity)
