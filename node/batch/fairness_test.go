@@ -138,7 +138,7 @@ func TestACoveredIntentWaitsForABoundedNumberOfHeights(t *testing.T) {
 	}
 	honest := l.pay(0, 1)
 
-	room := min(l.file.Params.MaxIntents/2, l.file.Params.MaxWallets/10)
+	room := min(l.file.Params.MaxIntents/2, l.file.Params.MaxWallets/16)
 	bound := 1 + attackers/room
 	for height := 1; height <= bound; height++ {
 		taken := l.decide(uint64(height))

@@ -101,7 +101,7 @@ func (m *market) add(from int, i intent.Intent) intent.ID {
 	m.nonce++
 	i.From, i.Nonce, i.Created, i.Expires = intent.Key{byte(from + 1)}, m.nonce, m.now, m.now+int64(m.draw("life", 1, 6))
 	if i.Kind != intent.Ask {
-		i.Fee = intent.Fee(i.Amount, m.file.FeeBps)
+		i.Fee = intent.Fee(i.Total(), m.file.FeeBps)
 	}
 
 	s := &intent.Signed{Intent: i}
@@ -192,7 +192,11 @@ func (m *market) step(sales bool) {
 	case step >= 8:
 		m.payBySession(from, to, amount)
 	default:
-		m.add(from, intent.Intent{Kind: intent.Pay, To: &intent.Key{byte(to + 1)}, Mint: &money, Amount: amount})
+		i := intent.Intent{Kind: intent.Pay, To: &intent.Key{byte(to + 1)}, Mint: &money, Amount: amount}
+		if third := m.draw("share for", 0, traders-1); third != from && third != to {
+			i.Shares = []intent.Share{{To: intent.Key{byte(third + 1)}, Amount: uint64(m.draw("share", 1, 2))}}
+		}
+		m.add(from, i)
 	}
 	m.pool.UnparkDue(m.now)
 }
@@ -240,7 +244,7 @@ func TestAFundedWalletIsNotParked(t *testing.T) {
 				}
 
 				account := [2]intent.Key{i.From, *i.Mint}
-				if !queued[account] && i.Amount+i.Fee <= (stateGate{m.op}).Spendable(i.From, *i.Mint) && !slices.Contains(candidates, c) {
+				if !queued[account] && i.Total()+i.Fee <= (stateGate{m.op}).Spendable(i.From, *i.Mint) && !slices.Contains(candidates, c) {
 					t.Fatalf("the covered intent %d is left out, want it among the candidates", i.Nonce)
 				}
 				queued[account] = true
