@@ -144,6 +144,25 @@ func TestAFaultOfTheNodeIsNotARefusal(t *testing.T) {
 	}
 }
 
+func TestAShareForTheVaultIsRefused(t *testing.T) {
+	d := newFixture(t)
+	vault := d.wallet(1) // It has an entry, since anyone can open one for the vault.
+	d.OfVault = map[intent.Key]bool{vault: true}
+
+	i := d.payments(1)[0].Intent
+	i.Shares = []intent.Share{{To: vault, Amount: 1}}
+
+	split, err := intent.Sign(d.keys[0], d.Network, i)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	got, err := d.Submit(t.Context(), []*intent.Signed{split})
+	if err != nil || got[0].Err == nil || got[0].Err.Code != intent.SelfTrade || got[0].Err.Field != "shares" {
+		t.Errorf("got %+v, %v, want %s about the shares", got, err, intent.SelfTrade)
+	}
+}
+
 func TestAPaymentToTheVaultIsRefusedOnlyWhenItIsSubmitted(t *testing.T) {
 	d := newFixture(t)
 	list := d.payments(1)

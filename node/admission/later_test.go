@@ -35,3 +35,16 @@ func TestAStandingSessionBeforeVersion4IsIgnored(t *testing.T) {
 		t.Errorf("got %v, want %v for its version", err, admission.ErrIgnored)
 	}
 }
+
+func TestSharesBeforeVersion5AreIgnored(t *testing.T) {
+	d := newFixture(t)
+	d.Network.Splits = false
+
+	split := d.payments(1)[0]
+	split.Shares = []intent.Share{{To: intent.Key{9}, Amount: 1}}
+
+	_, err := d.CheckBundle(t.Context(), intent.EncodeList([]*intent.Signed{split}))
+	if !errors.Is(err, admission.ErrIgnored) || !intent.IsLaterVersion(err) {
+		t.Errorf("got %v, want %v for its version", err, admission.ErrIgnored)
+	}
+}
