@@ -30,6 +30,7 @@ func TestAFilterGivesTheFilteredWhole(t *testing.T) {
 			d.grow(15, 1)
 
 			d.lacksTraits = false
+			d.settleShares()
 			d.grow(heights, heights/20)
 			d.settleCrowded()
 			d.compareFilters()
@@ -48,6 +49,21 @@ func (d *drawnHistory) settleCrowded() {
 	d.settle(list...)
 }
 
+// settleShares settles a payment and a sale with shares, each in a height of its own. The buyer has a share too.
+func (d *drawnHistory) settleShares() {
+	first, second, third := d.people[0], d.people[1], d.people[2]
+	d.settle(d.splitOf(first, d.crowd[0].Public, "a", second.Public, third.Public))
+
+	issue := d.issue(first, first.Public, fmt.Sprint("shared", d.now))
+	d.settle(issue)
+
+	ask := d.signed(first, intent.Intent{
+		Kind: intent.Ask, Item: issue.Item, Mint: &d.mint, Amount: 5000,
+		Shares: intent.SortShares([]intent.Share{shareFor(second, 10), shareFor(third, 20)}),
+	})
+	d.settle(ask, d.signed(second, intent.Intent{Kind: intent.Buy, Ask: new(d.idOf(ask)), Mint: &d.mint, Amount: 5000}))
+}
+
 // compareFilters filters by drawn parts of each entry of the people's histories.
 func (d *drawnHistory) compareFilters() {
 	d.finish()
@@ -60,18 +76,27 @@ func (d *drawnHistory) compareFilters() {
 		whole := d.entriesOf(indexed, w.Public, wire.HistoryFilter{})
 
 		for _, x := range whole {
-			f := d.filterLike(&x)
+			d.compareFilter(indexed, w.Public, d.filterLike(&x), whole)
 
-			// The time of an event whose height the node lacks is a guess, for which a search does not go on.
-			isGuessed := func(x wire.Happening) bool { return f.Since != 0 && x.Event != "" && x.Height == 0 }
-			isLeftOut := func(x wire.Happening) bool { return isGuessed(x) || !f.Matches(&x) }
-			want := slices.DeleteFunc(slices.Clone(whole), isLeftOut)
-
-			got := slices.DeleteFunc(d.entriesOf(indexed, w.Public, f), isGuessed)
-			if !slices.EqualFunc(got, want, func(a, b wire.Happening) bool { return reflect.DeepEqual(a, b) }) {
-				d.t.Fatalf("%+v:\ngot  %+v\nwant %+v", f, got, want)
+			if x.Leg == wire.ShareLeg {
+				f := wire.HistoryFilter{Direction: x.Direction, Kind: x.Kind, With: x.Counterparty}
+				d.compareFilter(indexed, w.Public, f, whole)
 			}
 		}
+	}
+}
+
+func (d *drawnHistory) compareFilter(b *backend.Backend, w intent.Key, f wire.HistoryFilter, whole []wire.Happening) {
+	f.Reads = intent.NewestVersion
+
+	// The time of an event whose height the node lacks is a guess, for which a search does not go on.
+	isGuessed := func(x wire.Happening) bool { return f.Since != 0 && x.Event != "" && x.Height == 0 }
+	isLeftOut := func(x wire.Happening) bool { return isGuessed(x) || !f.Matches(&x) }
+	want := slices.DeleteFunc(slices.Clone(whole), isLeftOut)
+
+	got := slices.DeleteFunc(d.entriesOf(b, w, f), isGuessed)
+	if !slices.EqualFunc(got, want, func(a, b wire.Happening) bool { return reflect.DeepEqual(a, b) }) {
+		d.t.Fatalf("%+v:\ngot  %+v\nwant %+v", f, got, want)
 	}
 }
 

@@ -124,7 +124,7 @@ func (h *oldHome) signed(from *testWallet, i intent.Intent) *intent.Signed {
 	i.Expires = h.now + 600
 
 	if i.Kind == intent.Pay || i.Kind == intent.Buy {
-		i.Fee = intent.Fee(i.Amount, h.net.FeeBps)
+		i.Fee = intent.Fee(i.Total(), h.net.FeeBps)
 	}
 
 	return h.signAs(from.Key, i)
@@ -243,7 +243,7 @@ func (h *oldHome) settle(list ...*intent.Signed) {
 func (h *oldHome) record(tx *storage.Batch, p *batch.Proposal) {
 	height := p.Header.Height
 	refs := p.BundleRefs()
-	payees := batch.Named(p.Intents)
+	payees, sharers := batch.Named(p.Intents), batch.Sharers(p.Intents)
 	histories := records.WalletIntents{}
 
 	for leaf, i := range p.LeafOrder() {
@@ -259,13 +259,17 @@ func (h *oldHome) record(tx *storage.Batch, p *batch.Proposal) {
 		}
 
 		if !h.lacksTraits {
-			h.records.AddTraits(tx, height, &b.Signed.Intent, &payees[i])
+			h.records.AddTraits(tx, height, &b.Signed.Intent, &payees[i], sharers[i] != nil)
 		}
 
 		histories.Add(b.Signed.From, uint32(leaf), b.ID)
 
 		if payees[i] != (intent.Key{}) {
 			histories.Add(payees[i], uint32(leaf), b.ID)
+		}
+
+		for _, wallet := range sharers[i] {
+			histories.Add(wallet, uint32(leaf), b.ID)
 		}
 	}
 

@@ -10,23 +10,33 @@ import (
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/webhook"
 )
 
 // A shop hears from its node that it was paid.
 func TestAWebhookHearsOfAPayment(t *testing.T) {
-	hearOfAPayment(t, newCluster(t, 1), "wallet.settled")
+	hearOfAPayment(t, newCluster(t, 1), "wallet.settled", (*cluster).pay)
+}
+
+// The call has the wallet's own share, and not the amount of the payment.
+func TestAWebhookHearsOfAShare(t *testing.T) {
+	hearOfAPayment(t, newCluster(t, 1), "wallet.settled", func(c *cluster, from, to *testWallet, n uint64) *intent.Signed {
+		return c.split(from, &testWallet{Public: c.file.FeeOwner}, 500, "", shareFor(to, n))
+	})
 }
 
 func TestAWebhookHearsOfAConfirmation(t *testing.T) {
 	hearOfAPayment(t, newClusterWith(t, 1, func(f *network.File) {
 		f.WithdrawDelay, f.DropTime = 36_000, 36_000
 		f.Params.SetWindow(5*time.Minute, 1)
-	}), "wallet.confirmed")
+	}), "wallet.confirmed", (*cluster).pay)
 }
 
-func hearOfAPayment(t *testing.T, c *cluster, want string) {
+func hearOfAPayment(
+	t *testing.T, c *cluster, want string, pay func(c *cluster, from, to *testWallet, amount uint64) *intent.Signed,
+) {
 	t.Helper()
 	calls := make(chan webhook.Message, 16)
 	shop := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -51,7 +61,7 @@ func hearOfAPayment(t *testing.T, c *cluster, want string) {
 		_, err := os.Stat(filepath.Join(cfg.Settings.Home, "webhook"))
 		return err == nil
 	})
-	c.submit(0, c.pay(payer, payee, 300))
+	c.submit(0, pay(c, payer, payee, 300))
 
 	select {
 	case m := <-calls:

@@ -127,10 +127,15 @@ func intentSchema() *huma.Schema {
 		kinds = append(kinds, string(k))
 	}
 
+	share := &huma.Schema{
+		Type: huma.TypeObject, AdditionalProperties: false, Required: []string{"to", "amount"},
+		Properties: map[string]*huma.Schema{"to": key(), "amount": number()},
+	}
+
 	return &huma.Schema{Type: huma.TypeObject, Description: "A signed intent", AdditionalProperties: false,
 		Required: []string{"network", "kind", "from", "nonce", "created", "expires", "sig"},
 		Properties: map[string]*huma.Schema{
-			"v":          {Type: huma.TypeInteger, Enum: []any{1, 3, 4, 5}},
+			"v":          {Type: huma.TypeInteger, Enum: []any{1, 3, 4, 5, 6, 7}},
 			"network":    text("^[a-z0-9-]{3,32} [1-9A-HJ-NP-Za-km-z]{32,44}$"),
 			"kind":       {Type: huma.TypeString, Enum: kinds},
 			"from":       key(),
@@ -155,5 +160,8 @@ func intentSchema() *huma.Schema {
 			"payees":   {Type: huma.TypeArray, Items: key(), MinItems: new(1), MaxItems: new(intent.MaxPayees)},
 			"ends":     seconds(),
 			"replaces": number(),
+
+			"shares":  {Type: huma.TypeArray, Items: share, MinItems: new(1), MaxItems: new(intent.MaxShares)},
+			"royalty": text("^[1-9][0-9]{0,3}$"),
 		}}
 }

@@ -44,6 +44,7 @@ operations:
       memo: The whole memo, such as the reference of a payment request.
       since: The earliest time, in unix seconds.
       until: The first time that is excluded, in unix seconds.
+      v: The highest `v` of intents that your client reads, which is 7 today. Always send it. Without it, or below 6, a JSON request with `kind=pay`, `direction=in` and no memo leaves out the payments that have shares.
   draftVaultTransaction:
     summary: Build the next transaction of a deposit or withdrawal, or one that opens an entry, for the paying wallet to sign
     parameters:
@@ -400,7 +401,7 @@ schemas:
     first: The first missing height.
     last: The last missing height.
   Happening:
-    amount: The event's amount, the limit that `delegate` sets, or what the intent's payee receives, in base units. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
+    amount: The event's amount, the limit that `delegate` sets, or what this wallet receives or pays the counterparty, in base units. A buyer's entry has the price, and a seller's the price less the shares. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
     balance: The wallet's balance of the mint after the intent's height, whose intents all take effect at once, in base units. For an event, the balance at the opening of the height that counted it.
     confirmed: Whether a quorum has confirmed the pending intent. Its status has the proof.
     counterparty: The wallet that pays or is paid. For `delegate`, the key that may act. In the history of a session key, the wallet that has signed a session or a revoke for it.
@@ -413,7 +414,7 @@ schemas:
     id: The intent's id.
     item: The item or fungible mint that an intent offers, sells or issues, or the item that an event moves into or out of the vault.
     kind: The intent's kind, such as `pay` or `buy`.
-    leg: A sale of fungible goods has two entries with one id. `money` has the price, with the goods as item and quantity. `goods` has their mint and amount, in the other direction.
+    leg: A sale of fungible goods has two entries with one id. `money` has the price, with the goods as item and quantity. `goods` has their mint and amount, in the other direction. `share` is a share that the wallet receives, or pays on top of a payment's amount. It has the id and the kind of the payment or the buy.
     memo: The intent's memo.
     mint: The mint of the event or payment.
     nonce: The nonce of one of the wallet's own intents. It belongs to `signer`, or else to the wallet's key.
@@ -490,7 +491,7 @@ schemas:
     versions: The protocol versions that the peer speaks.
   Intent:
     actions: The kinds of intent that a session key can sign, sorted.
-    amount: The amount in base units.
+    amount: What a payment's `to` receives, or the price of an ask or a buy, in base units.
     ask: The id of the ask that is bought.
     created: When the intent becomes valid, in unix seconds.
     ends: When a standing session ends, in unix seconds. A session with this field is standing (docs/spec/standing.md).
@@ -508,10 +509,12 @@ schemas:
     period: How often a standing session's limit renews. Without it, the limit is a total.
     quantity: The base units that a fungible ask offers.
     replaces: The nonce of the standing session whose terms this one replaces.
+    royalty: What the issuer of a new item gets of each resale, from 1 to 2500 hundredths of a percent.
+    shares: Up to three further payees, each with `to` and an `amount` in base units, sorted by key as bytes. They come on top of a payment's amount, and out of an ask's price (docs/spec/shares.md).
     sig: The Ed25519 signature, in base58 or standard padded base64.
     signer: The session key that signs, omitted if `from` signs.
     to: The payee, the only allowed buyer, the session key or the first owner.
-    v: What the signature covers. 1, the default, is the text; 3 is Solana's off-chain message around it. A standing session has 4 and 5 for these.
+    v: What the signature covers. 1, the default, is the text; 3 is Solana's off-chain message around it. A standing session has 4 and 5 for these, and an intent with shares or a royalty 6 and 7.
   IntentStatus:
     accepted: The height that accepted the intent, revocable until it is settled.
     confirmed: The proof that a quorum has confirmed the intent, until it is settled.
@@ -537,6 +540,7 @@ schemas:
     next: The cursor of the next page of owners.
     on_chain: Whether the item's token is in the vault, so that the owner can withdraw it. Any other item is lost if the network stops.
     owner: The wallet that owns the item at the last settled height.
+    royalty: What the issuer gets of each resale, in hundredths of a percent, omitted if the item has no royalty. None is due while the issuer sells or has no entry that can be paid.
   ItemOwner:
     from: The seller or the issuer.
     height: The height at which the wallet became the owner.
@@ -879,13 +883,14 @@ schemas:
     time: *time
     wallet: The wallet's key.
   StatementIntent:
-    amount: What the payee receives, in base units.
+    amount: What this wallet receives or pays the counterparty, in base units. A buyer's row has the price, and a seller's the price less the shares.
     counterparty: The wallet that pays or is paid.
     direction: "`out` if the wallet pays; `in` if it is paid or is issued an item; `fee` if it receives only the fee; `none` if it signed an intent that moves nothing by itself."
     fee: What the payer also pays to the network's fee account, in base units.
     id: The intent's id, which is the CID of its signed text.
     item: The item that is delivered, offered or issued, or the mint of fungible goods.
     kind: The intent's kind, such as `pay` or `buy`.
+    leg: "`share` marks a share that the wallet receives, or pays on top of a payment's amount. Several rows can then have one id."
     memo: The intent's memo.
     mint: The mint of `amount` and `fee`.
     quantity: *quantity

@@ -305,6 +305,10 @@ func remedyOf(err *intent.Error, signed *intent.Signed) string {
 	if err.Closing && err.Field == "from" {
 		return fmt.Sprintf("Keep the entry: paradox wallet cancel %s, or POST /api/vault/drafts with the move cancel.", signed.Mint)
 	}
+	if err.Field == "shares" && !err.Closing {
+		return fmt.Sprintf("Open one for the share's payee: paradox wallet open PAYEE %s, or POST /api/vault/drafts with "+
+			"the move open and that payee as owner. %s", signed.Mint, advice.StaysInVault)
+	}
 	if err.Field != "to" || signed.To == nil {
 		return ""
 	}

@@ -15,7 +15,7 @@ func (h *sample) withTraits(s *Store, batch *storage.Batch) error {
 	for index := range h.ids {
 		i := intent.Intent{Kind: intent.Pay, From: sampleWallet(1), Mint: new(sampleMint(0))}
 		i.Memo = fmt.Sprint(h.height, "-", index)
-		s.AddTraits(batch, h.height, &i, new(sampleWallet(uint32(index%2*2))))
+		s.AddTraits(batch, h.height, &i, new(sampleWallet(uint32(index%2*2))), false)
 	}
 
 	return h.asTables(s, batch)
@@ -87,7 +87,7 @@ func BenchmarkTraits(b *testing.B) {
 	for b.Loop() {
 		batch := h.store.Batch()
 		for range payments {
-			h.AddTraits(batch, 2, &i, i.To)
+			h.AddTraits(batch, 2, &i, i.To, false)
 		}
 
 		subjects, err := h.traitSubjects(1)
