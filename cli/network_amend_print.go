@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 
 	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -41,10 +42,32 @@ func printUpgrades(w io.Writer, rows []rulechange.Row) {
 			"or a payment under the new rules can stop them.")
 	}
 
-	if slices.ContainsFunc(rows, func(row rulechange.Row) bool { return row.Name == "version" && row.New != "3" }) {
+	if adoptsVersion(rows, network.StandingVersion) {
 		fmt.Fprintln(w, "Clients of 0.11.0 do not see standing sessions. "+
 			"Their x402 payers sign nothing with such a key, and their x402 sellers refuse its payments.")
 	}
+
+	if adoptsVersion(rows, network.SplitVersion) {
+		fmt.Fprint(w, splitUpgrades)
+	}
+}
+
+const splitUpgrades = `
+Version 5 adds shares and royalties. Members, observers and auditors need release 0.13.0 before the adoption.
+Sellers who will be paid with shares need it too. Other programs of 0.12.0 keep working if they keep their old
+network file, and never count more than they have received, but they have two gaps:
+  1. A list of incoming payments without a memo leaves out those with shares, although their money has arrived.
+  2. A list of one memo ends with an error that asks for an upgrade, if anyone sends shares with that memo.
+`
+
+// adoptsVersion reports whether an amendment takes the rules from below a version to that version or beyond.
+func adoptsVersion(rows []rulechange.Row, version int) bool {
+	return slices.ContainsFunc(rows, func(row rulechange.Row) bool {
+		old, _ := strconv.Atoi(row.Old) // An unknown one counts as 0.
+		next, _ := strconv.Atoi(row.New)
+
+		return row.Name == "version" && old < version && version <= next
+	})
 }
 
 // warnOfAmendedCapacity names the limits that keep a height below the max_wallets that an amendment sets.

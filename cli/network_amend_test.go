@@ -204,6 +204,26 @@ func TestAnAmendmentToVersion4SaysWhatReleasedClientsMiss(t *testing.T) {
 	}
 }
 
+func TestAnAmendmentToVersion5SaysWhoMustUpgradeAndNamesBothGaps(t *testing.T) {
+	for _, c := range []struct {
+		from, to               int
+		hasSplits, hasStanding bool
+	}{{3, 4, false, true}, {4, 5, true, false}, {2, 5, true, true}} {
+		var out strings.Builder
+
+		printUpgrades(&out, rulechange.Rows(&network.File{Version: c.from}, &network.Amendment{Version: c.to}))
+
+		for phrase, want := range map[string]bool{
+			"observers and auditors need release 0.13.0": c.hasSplits, "without a memo leaves out": c.hasSplits,
+			"one memo ends with an error": c.hasSplits, "do not see standing sessions": c.hasStanding,
+		} {
+			if strings.Contains(out.String(), phrase) != want {
+				t.Errorf("from %d to %d: got %q, want %q in it: %t", c.from, c.to, &out, phrase, want)
+			}
+		}
+	}
+}
+
 func TestAnAmendmentThatDoesNotFitIsNotSigned(t *testing.T) {
 	t.Parallel()
 
@@ -219,7 +239,7 @@ func TestAnAmendmentThatDoesNotFitIsNotSigned(t *testing.T) {
 		"--max-items 2500":                  "max_items is 2500, and the network has 3000",
 		"--max-items 2000":                  "adopted this amendment already, in height 10",
 		"--max-wallets=-1":                  "can only raise it",
-		"--network-version 5":               "version is 5",
+		"--network-version 6":               "version is 6",
 		"--max-wallets 3001":                "may not settle within the drop time",
 		"--mint EUR":                        "is not SYMBOL:MINT:DECIMALS",
 		"--mint EUR:" + mint + ":6":         "the amendment's mint.",
