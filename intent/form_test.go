@@ -96,11 +96,11 @@ func TestNoSignatureHoldsInTwoForms(t *testing.T) {
 // A version that is not known is refused, so that a later form is no surprise to an old node.
 func TestUnknownForms(t *testing.T) {
 	wire := loadVectors(t).Valid[0].wire(t)
-	for _, version := range []byte{0, 2, 4, 5, 6, 23} {
+	for _, version := range []byte{0, 2, 4, 5, 6, 7, 8, 23} {
 		bad := bytes.Replace(wire, []byte{0x61, 'v', 1}, []byte{0x61, 'v', version}, 1)
 		_, err := Decode(bad)
 		requireError(t, err, BadEncoding, "v")
-		if got, want := IsLaterVersion(err), version > 5; got != want {
+		if got, want := IsLaterVersion(err), version > 7; got != want {
 			t.Errorf("version %d: got %v for whether it is a later one, want %v", version, got, want)
 		}
 	}

@@ -13,12 +13,12 @@ func seedWires(f *testing.F, wrap func([]byte) []byte) *vectors {
 		f.Add(wrap(c.wire(f)))
 	}
 
-	standing := loadStandingVectors(f)
-	for _, c := range standing.Valid {
+	later := laterVectors(f)
+	for _, c := range later.Valid {
 		f.Add(wrap(unhex(f, c.Plain.Wire)))
 		f.Add(wrap(unhex(f, c.Offchain.Wire)))
 	}
-	for _, c := range standing.Wire {
+	for _, c := range later.Wire {
 		f.Add(wrap(unhex(f, c.Wire)))
 	}
 	return v
@@ -85,8 +85,12 @@ func FuzzParseJSON(f *testing.F) {
 	for _, c := range v.Valid {
 		f.Add([]byte(c.JSON))
 	}
-	for _, c := range loadStandingVectors(f).Valid {
+	later := laterVectors(f)
+	for _, c := range later.Valid {
 		f.Add([]byte(c.Plain.JSON))
+	}
+	for _, c := range later.JSON {
+		f.Add([]byte(c.JSON))
 	}
 	for _, s := range []string{`{}`, `[]`, `null`, `{"v":1,"v":1}`, `{"amount":"-1"}`, `{"Amount":"1"}`, `{"actions":[["buy"]]}`, `{"v":1}{}`} {
 		f.Add([]byte(s))

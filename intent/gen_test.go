@@ -52,6 +52,9 @@ func draw(t *rapid.T, n *Network, kind Kind) (Intent, ed25519.PrivateKey) {
 	if kind == Session && rapid.Bool().Draw(t, "standing") {
 		d.standing(t, n)
 	}
+	if rapid.Bool().Draw(t, "split") {
+		d.split(t, n)
+	}
 	if (kind == Pay || kind == Ask) && rapid.Bool().Draw(t, "with memo") {
 		d.Memo = rapid.StringMatching(`[!-~]|[!-~][ -~]{0,62}[!-~]`).Draw(t, "memo")
 	}
@@ -94,6 +97,24 @@ func (d *drawn) standing(t *rapid.T, n *Network) {
 
 	if count := rapid.IntRange(0, MaxPayees).Draw(t, "payees"); count > 0 && d.Actions[0] == "pay" {
 		d.Payees = somePayees(count)
+	}
+}
+
+// split gives an issue a royalty, and turns parts of the amount of a payment or an ask into shares.
+func (d *drawn) split(t *rapid.T, n *Network) {
+	if d.Kind == Issue {
+		d.Royalty = rapid.Uint64Range(1, MaxRoyalty).Draw(t, "royalty")
+	}
+	if (d.Kind != Pay && d.Kind != Ask) || d.Amount <= MaxShares {
+		return
+	}
+
+	for _, key := range somePayees(rapid.IntRange(1, MaxShares).Draw(t, "shares")) {
+		d.Shares = append(d.Shares, Share{To: key, Amount: rapid.Uint64Range(1, d.Amount/(MaxShares+1)).Draw(t, "share")})
+	}
+	if d.Kind == Pay {
+		d.Fee = Fee(d.Amount, n.FeeBps)
+		d.Amount -= d.Shared()
 	}
 }
 

@@ -303,7 +303,24 @@ func TestGoldenStanding(t *testing.T) {
 func loadStandingVectors(t testing.TB) *standingVectors {
 	t.Helper()
 
-	b, err := os.ReadFile(standingVectorsPath)
+	return loadVectorsLikeStanding(t, standingVectorsPath)
+}
+
+// laterVectors returns the intents and the refusals of standing.json and shares.json, which have one network.
+func laterVectors(t testing.TB) *standingVectors {
+	t.Helper()
+
+	v, shares := loadStandingVectors(t), loadVectorsLikeStanding(t, "../docs/spec/vectors/shares.json")
+	v.Valid, v.Wire = append(v.Valid, shares.Valid...), append(v.Wire, shares.Wire...)
+	v.JSON = append(v.JSON, shares.JSON...)
+
+	return v
+}
+
+func loadVectorsLikeStanding(t testing.TB, path string) *standingVectors {
+	t.Helper()
+
+	b, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // A play makes random heights of a world.
@@ -41,6 +42,7 @@ func newPlay(t *testing.T, r *rapid.T) *play {
 	f.FeeBps = []uint64{10, 2500}[rapid.IntRange(0, 1).Draw(r, "fee")]
 	f.Params.SettlerBps = []int64{0, 5000, 10_000}[rapid.IntRange(0, 2).Draw(r, "part of the settlers")]
 	f.Params.PromptSessions = int64(rapid.IntRange(0, 1).Draw(r, "prompt sessions"))
+	f.Version = []int{f.Version, network.SplitVersion}[rapid.IntRange(0, 1).Draw(r, "shares")]
 	p := &play{world: newWorld(t, f), r: r}
 	for k := range 6 {
 		p.wallets = append(p.wallets, keyOf("wallet", k))
@@ -185,6 +187,9 @@ func (p *play) pool() []BatchIntent {
 		case 0:
 			i := p.draft(intent.Issue, from, nil)
 			i.Item, i.To = from.String()+"/"+string(rune('a'+p.n("name", 3))), &p.wallets[p.n("to", 5)]
+			if p.net.Splits {
+				i.Royalty = uint64(p.n("royalty", 1)) * intent.MaxRoyalty
+			}
 			p.texts = append(p.texts, i.Item)
 			out = append(out, p.intent(i))
 		case 1:
@@ -205,6 +210,7 @@ func (p *play) pool() []BatchIntent {
 		default:
 			i := p.draft(intent.Pay, from, p.signer())
 			i.To, i.Mint, i.Amount = &p.wallets[p.n("to", 5)], mint, uint64(1+p.n("amount", 80))
+			i.Shares = p.shares(30, from, *i.To)
 			if *i.To != from {
 				out = append(out, p.intent(i))
 			}
@@ -213,6 +219,32 @@ func (p *play) pool() []BatchIntent {
 
 	slices.SortFunc(out, func(a, b BatchIntent) int { return bytes.Compare(a.ID[:], b.ID[:]) })
 	return slices.CompactFunc(out, func(a, b BatchIntent) bool { return a.ID == b.ID })
+}
+
+// shares draws up to two shares of at most an amount each, for other wallets than some.
+func (p *play) shares(most int, except ...intent.Key) (list []intent.Share) {
+	if !p.net.Splits || most == 0 {
+		return nil
+	}
+	for range p.n("shares", 2) {
+		if to := p.wallet(); !slices.Contains(except, to) {
+			list, except = append(list, share(to, uint64(1+p.n("share", most-1)))), append(except, to)
+		}
+	}
+	return intent.SortShares(list)
+}
+
+// sharesOfAsk draws commissions, and mostly adds the royalty of the ask's item.
+func (p *play) sharesOfAsk(ask *intent.Intent) []intent.Share {
+	issuer, _, _ := intent.ItemIssuer(ask.Item)
+	list := p.shares(int(ask.Amount/4), ask.From, issuer)
+
+	rate, err := p.state.Royalty(ask.Item)
+	p.must(err)
+	if due := ask.Amount * uint64(rate) / 10_000; due > 0 && issuer != ask.From && p.n("pays the royalty", 3) > 0 {
+		list = append(list, share(issuer, due))
+	}
+	return intent.SortShares(list)
 }
 
 // sale is an ask and up to two buys of it.
@@ -229,6 +261,7 @@ func (p *play) sale(from intent.Key, mint *intent.Key) []BatchIntent {
 		i.Item, i.Quantity = other.String(), uint64(1+p.n("quantity", 30))
 	}
 
+	i.Shares = p.sharesOfAsk(&i)
 	ask := p.intent(i)
 	out := []BatchIntent{ask}
 	for range p.n("buys", 2) {
@@ -387,11 +420,17 @@ func (p *play) modelled(o *Opening, in *Input, res *Result) {
 		move(i.From, p.file.FeeOwner, *i.Mint, i.Fee)
 		if i.Kind == intent.Pay {
 			move(i.From, *i.To, *i.Mint, i.Amount)
+			for _, s := range i.Shares {
+				move(i.From, s.To, *i.Mint, s.Amount)
+			}
 			continue
 		}
 
 		ask := asks[*i.Ask]
-		move(i.From, ask.From, *i.Mint, i.Amount)
+		move(i.From, ask.From, *i.Mint, i.Amount-ask.Shared())
+		for _, s := range ask.Shares {
+			move(i.From, s.To, *i.Mint, s.Amount)
+		}
 		if mint, ok := intent.ItemMint(ask.Item); ok {
 			move(ask.From, i.From, mint, ask.Quantity)
 		} else {

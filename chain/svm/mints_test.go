@@ -48,6 +48,33 @@ func TestAFrozenMint(t *testing.T) {
 	equal(t, w.tokens(from), 10)
 }
 
+// An entry names no token account, so a wallet whose own tokens are frozen still receives payments and royalties.
+func TestAFrozenPayeeIsCreditedButCannotWithdraw(t *testing.T) {
+	t.Parallel()
+	w := founded(t, 4, "ann", "ben")
+	ben := w.person("ben").PublicKey()
+	w.deposit("ann", 1, 100)
+
+	const state, frozen, thawed = 108, 2, 1
+	tokens := w.newTokens("ben", w.mint, 1)
+	w.patch(tokens, func(d []byte) { d[state] = frozen })
+
+	w.ok(w.Request(ben, w.mint, 2, 5))
+	move := func(kind uint8, entry uint32) []byte {
+		return (&vault.Chunk{Kind: kind, Mint: w.mint, Pairs: []vault.Pair{{Entry: entry, Amount: 5}}}).Encode()
+	}
+	w.settle(move(vault.ChunkDebits, 1), move(vault.ChunkCredits, 2))
+
+	r := w.run(w.Withdraw(ben, tokens, w.mint, 2))
+	if _, code, ok := r.Custom(); !ok || code != 17 {
+		t.Errorf("into frozen tokens: got %s, want the Token program's AccountFrozen (17)", r.Err)
+	}
+
+	w.patch(tokens, func(d []byte) { d[state] = thawed })
+	w.ok(w.Withdraw(ben, tokens, w.mint, 2))
+	equal(t, w.tokens(tokens), 6)
+}
+
 // Wrapped SOL is a mint like the others, though its tokens are the lamports of their accounts.
 func TestWrappedSOL(t *testing.T) {
 	t.Parallel()

@@ -100,11 +100,13 @@ func intentForms(t *testing.T) []form {
 		t.Fatal(err)
 	}
 
-	standing := vector[struct {
-		Valid []struct{ Plain struct{ Wire string } }
-	}](t, "docs/spec/vectors/standing.json")
-	for _, sample := range standing.Valid {
-		v.Valid = append(v.Valid, sample.Plain)
+	for _, name := range []string{"standing", "shares"} {
+		later := vector[struct {
+			Valid []struct{ Plain struct{ Wire string } }
+		}](t, "docs/spec/vectors/"+name+".json")
+		for _, sample := range later.Valid {
+			v.Valid = append(v.Valid, sample.Plain)
+		}
 	}
 
 	var wires, texts [][]byte

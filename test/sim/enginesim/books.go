@@ -16,11 +16,14 @@ type books struct {
 	requests []withdrawalRequest
 	// delegations has the vault's events that open or end sessions.
 	delegations []ledger.Event
+	// closings has the requests and their cancellations, of which the latest says whether an entry is closing.
+	closings []ledger.Event
 }
 
-// A withdrawalRequest is the number of such an event, and the cluster's time then, in unix seconds.
+// A withdrawalRequest is the number of such an event, its entry, and the cluster's time then, in unix seconds.
 type withdrawalRequest struct {
 	event uint64
+	entry uint32
 	time  int64
 }
 
@@ -38,7 +41,11 @@ func (b *books) enter(e *ledger.Event, now int64) {
 	case ledger.EventWithdraw:
 		b.balances[b.owners[e.Entry]] -= e.Amount
 	case ledger.EventRequest:
-		b.requests = append(b.requests, withdrawalRequest{event: e.Number, time: now})
+		b.requests = append(b.requests, withdrawalRequest{event: e.Number, entry: e.Entry, time: now})
+		b.closings = append(b.closings, *e)
+	case ledger.EventCancel:
+		b.requests = slices.DeleteFunc(b.requests, func(r withdrawalRequest) bool { return r.entry == e.Entry })
+		b.closings = append(b.closings, *e)
 	case ledger.EventDelegated:
 		b.delegations = append(b.delegations, *e)
 	default:
@@ -59,6 +66,14 @@ func (c *oracle) checkBalances(d *decision) {
 
 		if o.Kind == intent.Buy {
 			balances[c.w.wallets.byID[*o.Ask].From] += o.Amount
+		}
+
+		for _, s := range o.Shares { // A height has an ask only with its buy.
+			balances[s.To] += s.Amount
+
+			if o.Kind == intent.Ask {
+				balances[o.From] -= s.Amount
+			}
 		}
 	}
 

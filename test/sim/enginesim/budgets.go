@@ -48,7 +48,7 @@ const (
 )
 
 // GenerateBudgeting adds a standing session to a scenario of Generate. Of three seeds, one has a height that the vault
-// may roll back, and one a clock that jumps. One network in three adopts version 4 during the run.
+// may roll back, and one a clock that jumps. One network in three adopts standing sessions during the run.
 func GenerateBudgeting(seed uint64) Scenario {
 	d := dice{Rand: rand.New(rand.NewPCG(seed, budgetStream))}
 	faults := [][]ActKind{{Crowd}, {StepClock, LeapClock}, {Pay}}[seed%3]

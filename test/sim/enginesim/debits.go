@@ -26,7 +26,7 @@ func (c *oracle) checkDebits(h *ledger.Header, before, after []vault.Entry) {
 // spends returns what an intent takes from its wallet.
 func (o *order) spends() uint64 {
 	if o.Kind == intent.Pay || o.Kind == intent.Buy {
-		return o.Amount + o.Fee
+		return o.Amount + o.Shared() + o.Fee
 	}
 	return 0
 }

@@ -10,7 +10,8 @@
 // [Generate] draws a [Scenario]: a network, its liars ([Lie]), and acts of wallets, nodes and Solana ([ActKind]). A
 // fault begins at a random time, or just before a chosen vote is sent. Two seeds in three also have a plot (plots.go).
 // Wallets follow short stories, or draw each intent freely (improvisers.go). [GenerateBudgeting] adds a standing
-// session with its replacements, revokes and delegations (budgets.go).
+// session with its replacements, revokes and delegations (budgets.go), and [GenerateTrading] a marketplace with shares
+// and royalties (shares.go).
 //
 // Further traffic heals a node that has wrongly gone to sleep. So in half of the seeds wallets never submit an
 // acknowledged intent again, and in half nothing is submitted after the last fault until all has settled.

@@ -100,7 +100,7 @@ func (f *forgery) slice(candidates []ledger.Candidate) []body {
 	}
 
 	selection := sure(top.Select(candidates, ledger.SelectParams{Time: top.MinTime()}))
-	selection = f.withBudgetIntents(f.withOwnSession(selection))
+	selection = f.withTrades(f.withBudgetIntents(f.withOwnSession(selection)))
 	s := u.NewSlice(top, selection)
 	s.View, s.Leader = f.turn.view, f.Self
 	s.Last = !lingers && (open && now >= due || (open || len(candidates) > 0) && f.lies(CloseEarly))

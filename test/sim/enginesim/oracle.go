@@ -214,6 +214,7 @@ func (c *oracle) settle(d *decision) {
 	c.checkSigners(d)
 	c.checkBalances(d)
 	c.checkItems(d)
+	c.checkShares(d)
 	c.countWaiting(d)
 
 	for _, o := range d.orders {

@@ -34,6 +34,8 @@ type Scenario struct {
 	PromptSessions bool
 	// Standing is set if the network is founded with standing sessions.
 	Standing bool
+	// Splits is set if it is founded with shares and royalties too.
+	Splits bool
 	// Calm is set if nothing goes wrong or is slow, and wallets only pay and open sessions.
 	Calm bool
 	// MaxIntents bounds a batch, and CutMargin is in slots.
@@ -171,7 +173,8 @@ func (s *Scenario) String() string {
 	fmt.Fprintf(&b, "window %v, at most %d intents, cut margin %d, latency %v, finality %d slots, cluster clock -%v",
 		s.Window, s.MaxIntents, s.CutMargin, s.Latency, s.Finality, s.ClusterLag)
 	fmt.Fprintf(&b, "\nwallets submit once: %t, nodes prune: %t, nodes jump: %t", s.SubmitsOnce, s.Prunes, s.Jumps)
-	fmt.Fprintf(&b, "\nprompt sessions: %t, standing sessions: %t, calm: %t", s.PromptSessions, s.Standing, s.Calm)
+	fmt.Fprintf(&b, "\nprompt sessions: %t, standing sessions: %t, shares: %t, calm: %t",
+		s.PromptSessions, s.Standing, s.Splits, s.Calm)
 
 	if s.MaxPages > 0 {
 		fmt.Fprintf(&b, "\na batch changes at most %d pages of one entry", s.MaxPages)

@@ -100,6 +100,11 @@ func (c *oracle) checkVersion(where string, orders []*order) {
 		c.rulesAfter(uint64(len(c.settled))).Version < network.StandingVersion {
 		c.w.fail("%s has a standing session before the network has adopted them", where)
 	}
+
+	if slices.ContainsFunc(orders, func(o *order) bool { return len(o.Shares) > 0 || o.Royalty != 0 }) &&
+		c.rulesAfter(uint64(len(c.settled))).Version < network.SplitVersion {
+		c.w.fail("%s has shares or a royalty before the network has adopted them", where)
+	}
 }
 
 // countBudget notes the situations of a standing session that a settled height shows. next has the sessions after it.

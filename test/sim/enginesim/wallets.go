@@ -84,6 +84,8 @@ type wallets struct {
 	byID   map[intent.ID]*order
 	// budget is nil until the first act with a standing session.
 	budget *budget
+	// market is nil until the first trade with shares.
+	market *marketplace
 }
 
 func newWallets(w *world) *wallets {
@@ -138,6 +140,8 @@ func (u *wallets) perform(a Act) {
 		u.improvise(a.Who)
 	case UseBudget:
 		u.useBudget()
+	case Trade:
+		u.trade()
 	case Issue:
 		x.item = fmt.Sprintf("%s/item-%d", x.public, len(u.orders))
 		u.submit(u.sign(x, intent.Intent{Kind: intent.Issue, To: &x.public, Item: x.item}))

@@ -213,6 +213,9 @@ func (w *world) networkFile() *network.File {
 	if s.Standing {
 		f.Version = network.StandingVersion
 	}
+	if s.Splits {
+		f.Version = network.SplitVersion
+	}
 	return f
 }
 
