@@ -362,7 +362,8 @@ test('an agent buys calls with a commission, once its owner has named the platfo
 
   // An ordinary session can pay anyone, so only the wallet keeps a share from a stranger.
   const question = 'commission';
-  const names = (cause) => new RegExp(`^shop shares its price with ${platform.address}, ${cause}.*Nothing was charged.$`);
+  const names = (cause) =>
+    new RegExp(`^shop shares its price with ${platform.address}, ${cause}.*Nothing was charged.$`);
   assertFails(await unlisted.call('shop__fixed', { question }), names("which the wallet's owner has not listed"));
   assertFails(await wallet.call('shop__fixed', { question }), names('which the budget does not have'));
   assert.equal(market.payments, 0);
@@ -376,13 +377,15 @@ test('an agent buys calls with a commission, once its owner has named the platfo
 
   const sales = [...market.sales.values()];
   const parts = (amount, share) => [amount, [{ to: platform.address, amount: share }]];
-  assert.deepEqual(sales.map(({ amount, shares }) => [amount, shares]), [parts(900n, 100n), parts(900n, 100n), parts(2700n, 300n)]);
+  const want = [parts(900n, 100n), parts(900n, 100n), parts(2700n, 300n)];
+  assert.deepEqual(sales.map(({ amount, shares }) => [amount, shares]), want);
 
   // Each payee refunds what it has received.
   const { id } = sales.at(-1);
   const refunding = createParadoxClient({ ...config, store: createMemoryStore() });
   await refunding.waitFor(id, 'settled');
-  const refunds = await Promise.all([till.signer, platform].map((signer) => refunding.refund(id, { signer, from: signer.address })));
+  const refundBy = (signer) => refunding.refund(id, { signer, from: signer.address });
+  const refunds = await Promise.all([till.signer, platform].map(refundBy));
   assert.deepEqual(refunds.map(({ signed }) => signed.amount), [2700n, 300n]);
   await Promise.all([wallet, unlisted, listed].map(({ host }) => host.close()));
 });

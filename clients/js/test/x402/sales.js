@@ -334,7 +334,8 @@ async function refusalOf (stage, over, { splits, change = () => ({}), ...details
 
   // The network may refuse the payment for its shares, so only its nonce shows the cancel.
   const { from, signer = from, nonce } = stage.intentOf();
-  const { next } = await (await fetch(`${stage.net.nodes.at(-1)}/api/user/nonce?wallet=${from}&signer=${signer}`)).json();
+  const response = await fetch(`${stage.net.nodes.at(-1)}/api/user/nonce?wallet=${from}&signer=${signer}`);
+  const { next } = await response.json();
   assert.ok(BigInt(next) > nonce, `got the next nonce ${next}, want ${nonce} used`);
   return seen.reason;
 }
@@ -403,7 +404,8 @@ const shares = [
     },
   },
   ...['bill', 'answer'].map((message, k) => ({
-    name: `shares: a payer that is killed before its ${message} pays once`, runs: 1, charged: [2250, 250], slow: k === 0,
+    name: `shares: a payer that is killed before its ${message} pays once`, runs: 1, charged: [2250, 250],
+    slow: k === 0,
     play: async (stage, over, reference) => {
       stage.relay = (pass, count) => count === k + 1 ? pass().then(() => stage.kill('payer')).then(lost) : pass();
       await assert.rejects(over.buy(stage, { scheme: 'split', reference }));
@@ -432,7 +434,8 @@ const shares = [
       const change = async () => {
         const { from, signer, to, mint, amount, memo, nonce, created } = stage.intentOf();
         const split = { from, signer, to, mint, amount, memo, nonce, created, shares: { [stage.platform]: '10%' } };
-        return { intent: JSON.parse(intentToJson(network, await signIntent(network, key, createPayIntent(network, split)))) };
+        const signed = await signIntent(network, key, createPayIntent(network, split));
+        return { intent: JSON.parse(intentToJson(network, signed)) };
       };
       assert.equal(await refusalOf(stage, over, { ...details, change }), 'action_not_allowed');
       await stage.kill('payer2');

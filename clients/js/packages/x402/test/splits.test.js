@@ -68,8 +68,9 @@ test(`any splits are refused, or leave the payee a part of the amount (SEED=${SE
   const amounts = ['0', '1', '400', '600', '999', '1000', '01', '5%', 5, '9'.repeat(20)];
   let accepted = 0;
   for (let k = 0; k < 500; k++) {
-    const listed = Array.from({ length: draw(`length ${k}`, 5) }, (_, n) =>
-      ({ payTo: wallets[draw(`to ${k} ${n}`, wallets.length)], amount: amounts[draw(`amount ${k} ${n}`, amounts.length)] }));
+    const listed = Array.from({ length: draw(`length ${k}`, 5) }, (_, n) => ({
+      payTo: wallets[draw(`to ${k} ${n}`, wallets.length)], amount: amounts[draw(`amount ${k} ${n}`, amounts.length)],
+    }));
     let shares;
     try {
       shares = sharesIn(network, offerWith({ splits: listed }));
@@ -93,7 +94,7 @@ test(`a final payment has the bill as its total, and the ceiling's proportions (
     const { intent } = readFinal(network, { ...ceiling, final }, `${due}`);
     /** @type {{ to: string, amount: bigint }[]} */
     const shares = ceiling.intent.shares;
-    const want = shares.map(({ to, amount }) => ({ to, amount: amount * due / most })).filter(({ amount }) => amount > 0n);
+    const want = shares.map(({ to, amount }) => ({ to, amount: amount * due / most })).filter((s) => s.amount > 0n);
     assert.deepEqual([totalOf(intent), intent.shares ?? []], [due, want]);
   }
 });
