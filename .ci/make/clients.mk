@@ -23,6 +23,7 @@ js-quick-live:
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/page-references.test.js test/x402.test.js
 	node --test --test-reporter=spec --test-concurrency=1 clients/js/test/payable.test.js clients/js/test/budgets.test.js clients/js/test/game-server.test.js clients/js/test/agent-wallet.test.js
 	CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec --test-concurrency=1 clients/js/test/page-amounts.test.js clients/js/test/page-standing.test.js clients/js/test/page-fee.test.js
+	QUICK=1 CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec clients/js/test/page-shares.test.js
 	QUICK=1 CHROMIUM=$(CHROMIUM) NGINX=$(NGINX) node --test --test-reporter=spec clients/js/test/peers.test.js
 	QUICK=1 node --test --test-reporter=spec --test-concurrency=1 clients/js/test/x402/table.js clients/js/test/x402/metered.js
 

@@ -21,7 +21,7 @@ export {
   PARADOX_ERROR__CLIENT__INVALID_CONFIG,
   createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, maxStandingLife, mintOf, networkHash,
   parseAmount, parseIntentText, parseKey, parseNetworkFile, periodAt, splitItem, wrappedSol,
-  dividePrice, divideSale, formatPercentage, parseRoyalty, proceedsOf, scaleShares, shareOf, sharesVersion, totalOf,
+  dividePrice, divideSale, formatPercentage, newestIntentVersion, parseRoyalty, proceedsOf, scaleShares, shareOf, sharesVersion, totalOf,
 } from '@phantom-paradox/core';
 export { refusesCluster, sendsItself } from '../packages/client/dist/clusters.js';
 export { findHolder } from '../packages/client/dist/holder.js';

@@ -11,6 +11,7 @@ import { explain, failed, onSubmit, quiet, report } from "./notice.js";
 import { findLinks } from "./paradox.js";
 import { addPreview } from "./preview.js";
 import { replacePrices, watchStanding } from "./prices.js";
+import { watchProceeds } from "./proceeds.js";
 import { readItem } from "./sell.js";
 
 /** @import { Price } from "./paradox.js" */
@@ -109,6 +110,7 @@ async function openLot() {
 export function startAuctions() {
   onSubmit(lotForm, openLot);
   watchStanding(lotForm, readLeast);
+  watchProceeds(lotForm, () => ({ ...readLeast(), seller: connected().address }));
   addPreview(lotForm, () => field(lotForm, "item").value);
   onSubmit(takeForm, takeLinks);
   field(takeForm, "files").onchange = () => takeFiles().catch(failed);

@@ -12,6 +12,7 @@ import { onSubmit, report } from "./notice.js";
 import { checkFunds } from "./offers.js";
 import { formatDecimal } from "./paradox.js";
 import { replacePrices, watchStanding } from "./prices.js";
+import { watchProceeds } from "./proceeds.js";
 import { quote, showQuote } from "./quote.js";
 
 /** @import { Lot } from "./paradox.js" */
@@ -22,6 +23,10 @@ const form = formAt("bid");
 let shown = { item: "" };
 
 watchStanding(form, () => ({ kind: "bid", item: shown.item, ...readPrice(shown.lot) }));
+watchProceeds(form, () => {
+  const { item, lot } = shown;
+  return { item, ...readPrice(lot), ...(lot && { seller: lot.seller, royalty: lot.royalty ?? 0n }) };
+});
 
 /** @param {Lot} [lot] */
 function readPrice(lot) {

@@ -9,6 +9,7 @@ import { publicPage } from "./links.js";
 import { itemName } from "./names.js";
 import { client, money } from "./network.js";
 import { attempt, failed, report } from "./notice.js";
+import { describeParts, partsOfSale } from "./payees.js";
 import { poll } from "./poll.js";
 import { endsIn, secondsUntil } from "./time.js";
 
@@ -39,8 +40,19 @@ const distinct = (list) => [...new Map(list.map((one) => [one.id, one])).values(
 export const describeLot = ({ least, step, mint, ends }) =>
   `from ${money(least, mint)}${step > 1n ? ` in steps of ${money(step, mint)}` : ""}, ${endsIn(ends)}`;
 
+/**
+ * Returns a text, followed by who gets what of a bid if it pays a royalty.
+ * @param {string} text
+ * @param {Bid} bid
+ */
+function withParts(text, { seller, item, mint, amount, royalty }) {
+  const parts = describeParts(partsOfSale({ seller, item, mint, amount, royalty }));
+  return parts ? `${text.replace(/\.$/, "")}. ${parts}` : text;
+}
+
 /** @param {Bid} bid */
-const describeSale = (bid) => `Sold ${itemName(bid.item)} to ${short(bid.bidder)} for ${money(bid.amount, bid.mint)}.`;
+const describeSale = (bid) =>
+  withParts(`Sold ${itemName(bid.item)} to ${short(bid.bidder)} for ${money(bid.amount, bid.mint)}.`, bid);
 
 /**
  * Returns a button that has something signed, and reports the text that its task returns.
@@ -98,7 +110,8 @@ function describeState(bid) {
   const status = statuses.get(bid.id);
   if (unanswered.has(bid.id) && status?.state !== "won") return "Not known now: the node does not answer";
   if (status === undefined) return "Checking…";
-  return status.state === "open" ? `Open, ${endsIn(bid.expires)}` : `${words[status.state]}: ${status.detail}`;
+  if (status.state === "open") return withParts(`Open, ${endsIn(bid.expires)}`, bid);
+  return `${words[status.state]}: ${status.detail}`;
 }
 
 /** @param {Bid} bid */
@@ -190,7 +203,9 @@ function stageOf(lot, bids) {
   if (secondsUntil(last) <= 0) return ["It can no longer be closed."];
 
   const best = bids.find((bid) => !hasEnded(bid) && stateOf(bid) !== "uncovered");
-  const price = best ? `The best bid is ${money(best.amount, best.mint)}.` : "No bid in the list can pay now.";
+  const price = best
+    ? withParts(`The best bid is ${money(best.amount, best.mint)}.`, best)
+    : "No bid in the list can pay now.";
   const sell = signButton("Close and sell", (options) => close(lot, options));
   return [`${price}${describeDamaged(lot)} The time to close it ${endsIn(last)}.`, sell, endButton(lot)];
 }

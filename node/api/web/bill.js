@@ -3,7 +3,8 @@ import { drawCode, short, showRows } from "./controls.js";
 import { at, make, plain } from "./dom.js";
 import { leadToNode } from "./links.js";
 import { client, mintNamed, money } from "./network.js";
-import { refundedOf } from "./refunds.js";
+import { drawParts, partOf, partsOfRequest } from "./payees.js";
+import { amountOf, refundedOf } from "./refunds.js";
 import { dateOf } from "./time.js";
 
 /** @import { PaymentRequest } from "./paradox.js" */
@@ -75,7 +76,10 @@ export function drawBill({ to, mint, amount, reference, label = "", returnUrl })
  * @param {PaymentRequest} request
  * @param {import("./refunds.js").ListedPayment | undefined} payment
  */
-export function drawDetails({ message, expires }, payment) {
+export function drawDetails(request, payment) {
+  const { message, expires } = request;
+  const parts = request.shares ? partsOfRequest(request) : [];
+
   /** @type {[string, string, string?][]} */
   const facts = message === undefined ? [] : [["For", message]];
   /** @type {typeof facts} */
@@ -83,10 +87,12 @@ export function drawDetails({ message, expires }, payment) {
     ["Network", client.network.name],
     ["Its hash", client.network.hash, "mono"],
   ];
+  for (const { to } of parts.slice(1)) keys.unshift(["Also to", to, "mono"]);
   if (payment) {
-    const { amount, fee = 0n, mint, created } = payment.intent;
+    const { fee = 0n, mint, created } = payment.intent;
+    for (const part of parts) part.amount = partOf(payment.intent, part.to);
     facts.push(
-      ["Paid", money(amount, mint)],
+      ["Paid", money(amountOf(payment), mint)],
       ["Network fee", money(fee, mint)],
       ["Date", dateOf(created)],
     );
@@ -100,6 +106,7 @@ export function drawDetails({ message, expires }, payment) {
   /** @param {typeof facts} list */
   const rows = (list) => list.flatMap(([term, value, style]) => [make("dt", "", term), make("dd", style, value)]);
   showRows(at("checkout-details"), rows(facts));
+  showRows(at("checkout-parts"), parts.length > 0 ? [drawParts(parts)] : []);
   showRows(at("checkout-keys"), rows(keys));
   at("checkout-print").hidden = at("checkout-receipt").hidden = !payment;
   leadToNode(at("checkout-receipt"), `intent/${payment?.id}`);

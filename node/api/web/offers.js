@@ -9,6 +9,7 @@ import { goodsName, isIssuer, tokenNames, tokenOf } from "./names.js";
 import { client, mintNamed, money, sol, store } from "./network.js";
 import { attempt } from "./notice.js";
 import { PARADOX_ERROR__CLIENT__REFUSED, entryRent, formatDecimal, isParadoxError, parseIntentText } from "./paradox.js";
+import { describeParts, drawParts, partsOfAsk } from "./payees.js";
 import { quote, showQuote } from "./quote.js";
 import { priceButton } from "./sell.js";
 import { endsIn } from "./time.js";
@@ -198,6 +199,7 @@ function actionsOf(offer, withBill) {
   const next = topUp > 0n ? explainTopUp(topUp, ask.mint) : quoted.warning;
   const remedy = has && `In the vault, ${has}. ${next}`;
   showQuote(bill, { ...quoted, balance: undefined }, { withPrice: true, remedy });
+  if (ask.shares) bill.prepend(drawParts(partsOfAsk(ask)));
   if (hasTerms) bill.append(make("p", "remedy", "This is a resale, so the issuer's terms can add to this total."));
   return ["", bill, buys];
 }
@@ -220,6 +222,7 @@ export function drawOffer(offer, withBill) {
     ? make("div", "", drawName(ask.item), drawOrigin(ask.item, { after: sale, seller: ask.from }))
     : make("div", "", make("b", "", goodsName(ask)), make("span", "soft", `${unitPrice(ask)}, ${sale}`));
   if (ask.memo) what.append(make("p", "memo", "The seller writes: ", make("q", "", make("bdi", "", ask.memo))));
+  if (ask.shares && cost) what.append(make("span", "soft", describeParts(partsOfAsk(ask)))); // Otherwise the bill says it.
   what.append(make("span", "soft", cost), ...drawConditions(ask.item));
   what.title = plain(ask.item);
 

@@ -14,7 +14,7 @@ export {
   PARADOX_ERROR__CLIENT__INVALID_CONFIG,
   createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, maxStandingLife, mintOf, networkHash,
   parseAmount, parseIntentText, parseKey, parseNetworkFile, periodAt, splitItem, wrappedSol,
-  dividePrice, divideSale, formatPercentage, parseRoyalty, proceedsOf, scaleShares, shareOf, sharesVersion, totalOf,
+  dividePrice, divideSale, formatPercentage, newestIntentVersion, parseRoyalty, proceedsOf, scaleShares, shareOf, sharesVersion, totalOf,
 } from '../../../clients/js/packages/core/dist/index.js';
 export { refusesCluster, sendsItself } from '../../../clients/js/packages/client/dist/clusters.js';
 export { findHolder } from '../../../clients/js/packages/client/dist/holder.js';

@@ -16182,6 +16182,7 @@ export {
   maxStandingLife,
   mintOf,
   networkHash,
+  newestIntentVersion,
   parseAmount,
   parseCheckoutLink,
   parseIntentText,

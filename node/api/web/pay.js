@@ -28,6 +28,7 @@ import {
   isParadoxError,
   parseKey,
 } from "./paradox.js";
+import { partOf } from "./payees.js";
 import { quote, showQuote } from "./quote.js";
 import { namedBy, refundMemo } from "./refundmemo.js";
 import { isSigned } from "./storage.js";
@@ -38,7 +39,8 @@ import { funds } from "./vault.js";
  * @property {import("./paradox.js").Signer} signer
  * @property {string} to
  * @property {string} mint
- * @property {bigint} amount
+ * @property {bigint} amount is the whole price.
+ * @property {import("./paradox.js").PaymentRequest["shares"]} [shares] come out of it.
  * @property {string} [memo]
  */
 
@@ -71,13 +73,26 @@ function confirm(below, question, answer, task) {
 }
 
 /**
- * Calls `pay` once the payee can be paid. It refuses the accounts of the vault and of Squads, and asks first if nobody
+ * Calls `pay` once the payee and the wallet of each share can be paid.
+ * @param {HTMLFormElement} below
+ * @param {Payment} payment
+ * @param {() => Promise<unknown>} pay
+ * @returns {Promise<void>}
+ */
+export function whenPayable(below, payment, pay, payees = [payment.to, ...Object.keys(payment.shares ?? {})]) {
+  const [to, ...others] = payees;
+  const next = others.length > 0 ? () => whenPayable(below, payment, pay, others) : pay;
+  return whenPayeeIsReady(below, { ...payment, to }, next);
+}
+
+/**
+ * Calls `pay` once one payee can be paid. It refuses the accounts of the vault and of Squads, and asks first if nobody
  * may be able to sign for the payee. An entry proves nothing about that, because anyone can open one.
  * @param {HTMLFormElement} below
  * @param {Payment} payment
  * @param {() => Promise<unknown>} pay
  */
-export async function whenPayable(below, payment, pay) {
+async function whenPayeeIsReady(below, payment, pay) {
   const { signer: payer, to, mint } = payment;
   const keyless = isOnCurve(parseKey(to)) ? undefined : await client.vaultWallet(to);
   if (keyless?.ofVault || to === client.file.programId) {
@@ -144,9 +159,9 @@ async function whenOpen(below, { signer: payer, to, mint }, pay) {
 }
 
 /**
- * Fills in the form with the refund of what is left of a payment, and shows it. The person can lower the amount.
+ * Fills in the form with the refund of what is left of the account's part of a payment, and shows it. The person can lower the amount.
  * @param {import("./paradox.js").ConfirmedPayment} payment
- * @param {import("./paradox.js").Refund[]} earlier are its refunds. They name the next one, so that all presses and
+ * @param {import("./paradox.js").Refund[]} earlier are the account's. They name the next one, so that all presses and
  * tabs which have seen the same ones make one refund.
  * @param {bigint} left
  */
@@ -175,13 +190,14 @@ async function payOrRefund(payment, reference, options) {
 
   const { id, intent } = await client.status(named.id, options);
   const { signer: payer, to, mint, amount } = payment;
-  if (intent?.kind !== "pay" || intent.from !== to || intent.to !== payer.address || intent.mint !== mint) {
+  const received = intent?.kind === "pay" && intent.from === to && intent.mint === mint && partOf(intent, payer.address);
+  if (!received) {
     throw new Error("A refund goes back to its payer, in the same token. Change the note to make another payment.");
   }
   const [refunded, ...others] = field(form, "refunds").value.split(" ");
   const earlier = refunded === id ? others.join(" ") : "";
-  const part = earlier === "" && amount !== intent.amount ? id : earlier;
-  return client.refund(id, { signer: payer, amount, reference: part, ...options }).catch((error) => {
+  const part = earlier === "" && amount !== received ? id : earlier;
+  return client.refund(id, { signer: payer, from: payer.address, amount, reference: part, ...options }).catch((error) => {
     if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT)) throw error;
     const { amount: paid = 0n, state } = error.context;
     const has = `This payment already has a refund of ${money(paid, mint)}, whose state is ${state}.`;
@@ -256,7 +272,9 @@ async function pay() {
   }
 
   // The balance may be short only because this very payment has left it.
-  const record = await store.get(namedBy(payment.memo)?.isWhole ? `${payment.memo}` : reference);
+  const record = namedBy(payment.memo)?.isWhole
+    ? ((await store.get(`${payment.memo} by ${payer.address}`)) ?? (await store.get(`${payment.memo}`)))
+    : await store.get(reference);
   const isRepeat = record !== undefined && isSigned(record);
   const send = () => {
     if (!isRepeat) refuseReceiveOnly(mint);

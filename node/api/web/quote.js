@@ -6,7 +6,7 @@ import { showRows } from "./controls.js";
 import { make } from "./dom.js";
 import { describeReceiveOnly, describeRequest } from "./entry.js";
 import { client, mintNamed, money } from "./network.js";
-import { feeOf } from "./paradox.js";
+import { feeOf, totalOf } from "./paradox.js";
 
 /**
  * Returns what the account's unsettled payments in a mint need. They are one queue, and are covered in order.
@@ -16,7 +16,7 @@ export function promisedOf(mint) {
   let sum = 0n;
   for (const { intent, queued } of unsettled()) {
     const pays = intent.kind === "pay" || intent.kind === "buy";
-    if (pays && queued && intent.mint === mint) sum += intent.amount + (intent.fee ?? 0n);
+    if (pays && queued && intent.mint === mint) sum += totalOf(intent) + (intent.fee ?? 0n);
   }
   return sum;
 }

@@ -1,16 +1,20 @@
-// Payments to the account: each is announced when it arrives, and listed with a way to refund it.
+// Payments and shares that the account receives. Each is announced when it arrives, and listed with a way to refund it.
 import { onAccount, onState, signer, state } from "./account.js";
-import { addSettled, onSettled } from "./activity.js";
+import { addSettled, describeSettled, onSettled } from "./activity.js";
 import { short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
+import { listHistory } from "./history.js";
+import { nodeLink } from "./links.js";
 import { client, money } from "./network.js";
 import { explain, report } from "./notice.js";
 import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__UNREADABLE, isParadoxError } from "./paradox.js";
+import { describeShare } from "./payees.js";
 import { poll } from "./poll.js";
 import { describeMemo, isRefund, recogniseRefund } from "./refundmemo.js";
 import { drawPayment, withRefunds } from "./refunds.js";
 
-/** @import { Payment } from "./paradox.js" */
+/** @import { Settled } from "./activity.js" */
+/** @import { ListedPayment } from "./refunds.js" */
 
 /** How many payments the list shows. */
 const listed = 20;
@@ -31,18 +35,74 @@ let known;
 let lastSearch = 0;
 
 /**
- * Draws payments, and marks those that share a reference, since they may pay one request.
- * @param {import("./refunds.js").ListedPayment[]} payments
+ * Yields the shares among the latest 200 lines that a wallet has received. The client alone would read all of the
+ * history of a wallet that has none.
+ * @param {{ to: string, memo?: string }} filter
+ * @param {number} above is the height up to which they are known.
+ * @returns {AsyncGenerator<Settled>}
  */
-const drawPayments = (payments) =>
-  payments.map((payment) => {
-    if (isRefund(payment.intent)) return drawPayment(payment, describeMemo(payment.intent));
+async function* latestShares(filter, above) {
+  const { to, memo } = filter;
+  const { history = [] } = (await listHistory(to, { direction: "in", limit: "200", ...(memo && { memo }) })) ?? {};
+  let left = history.filter(({ leg, height = 0 }) => leg === "share" && height > above).length;
+  if (left === 0) return;
 
-    const { memo } = payment.intent;
-    const count = payments.filter(({ intent }) => intent.memo === memo).length;
-    const mark = count > 1 ? ` (one of ${count} payments with this reference)` : "";
-    return drawPayment(payment, memo === undefined ? "no reference" : memo + mark);
-  });
+  for await (const share of client.shares(filter)) {
+    yield { id: share.id, intent: share.intent, accepted: share.accepted, share };
+    if (--left === 0) return;
+  }
+}
+
+/**
+ * Returns a wallet's latest payments and shares above a height, the newest first. An error that has only cut a search
+ * short is returned as well.
+ * @param {{ to: string, memo?: string, since?: Date }} filter
+ * @param {number} most
+ */
+async function findReceived(filter, most, above = 0) {
+  /** @type {Settled[]} */
+  const found = [];
+  let gap;
+  for (const source of [client.payments(filter), latestShares(filter, above)]) {
+    const full = found.length + most;
+    try {
+      for await (const one of source) {
+        if (one.accepted.height <= above || found.push(one) === full) break;
+      }
+    } catch (error) {
+      const isUnreadable = isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE);
+      if (!isUnreadable && !isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
+      gap ??= error;
+    }
+  }
+  return { found: found.sort((a, b) => b.accepted.height - a.accepted.height).slice(0, most), gap };
+}
+
+/**
+ * Draws a payment, and marks it if others have its reference, since they may pay one request.
+ * @param {ListedPayment} payment
+ * @param {Settled[]} all
+ */
+function drawReceived(payment, all) {
+  const { intent, payees } = payment;
+  if (isRefund(intent)) return drawPayment(payment, describeMemo(intent));
+
+  const { memo, to } = intent;
+  const count = all.filter(({ intent: other }) => other.kind === "pay" && other.memo === memo && other.to === to).length;
+  const mark = count > 1 ? ` (one of ${count} payments with this reference)` : "";
+  const note = memo === undefined ? "no reference" : memo + mark;
+  return drawPayment(payment, payees.includes(to) ? note : `your share of a payment to ${short(to)}: ${note}`);
+}
+
+/**
+ * Draws a share of a sale, which has no refund.
+ * @param {import("./paradox.js").ReceivedShare} share
+ */
+function drawSaleShare(share) {
+  const { id, from, amount, mint } = share;
+  const what = make("div", "", make("b", "", money(amount, mint)), make("span", "soft", describeShare(share)));
+  return make("li", "", what, nodeLink(short(from), `intent/${id}`, "mono"));
+}
 
 /** @param {{ first: number, archives: readonly string[] }} missing */
 function drawMissing({ first, archives }) {
@@ -61,26 +121,25 @@ const list = poll(
   async () => {
     if (signer === undefined || at("receive").hidden) return undefined;
     const [to, memo] = [signer.address, search.value.trim()];
-    const payments = [];
-    const rows = [];
-    try {
-      for await (const payment of client.payments({ to, ...(memo && { memo }) })) {
-        await recogniseRefund(payment.intent);
-        if (payments.push(await withRefunds({ ...payment, state: "settled" })) === listed) break;
-      }
-    } catch (error) {
-      if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE)) {
-        rows.push(make("li", "empty", "Some payments are left out: they need a newer wallet page."));
-      } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) {
-        rows.push(drawMissing(error.context));
-      } else {
-        throw error;
+    const { found, gap } = await findReceived({ to, ...(memo && { memo }) }, listed);
+
+    const [payments, rows] = [/** @type {ListedPayment[]} */ ([]), /** @type {HTMLElement[]} */ ([])];
+    for (const { id, intent, accepted, share } of found) {
+      if (intent.kind === "pay") {
+        await recogniseRefund(intent);
+        const payment = await withRefunds({ id, from: intent.from, intent, accepted, state: "settled", payees: [to] });
+        payments.push(payment);
+        rows.push(drawReceived(payment, found));
+      } else if (share) {
+        rows.push(drawSaleShare(share));
       }
     }
+    if (isParadoxError(gap, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) rows.push(drawMissing(gap.context));
+    else if (gap) rows.push(make("li", "empty", "Some payments are left out: they need a newer wallet page."));
 
     if (signer?.address !== to || search.value.trim() !== memo) return undefined; // Another run follows.
     const empty = memo ? "No settled payment has this reference." : "Nothing yet.";
-    showRows(at("received"), [...drawPayments(payments), ...rows], empty);
+    showRows(at("received"), rows, empty);
     return payments.some(({ refunds }) => refunds?.some((refund) => refund.state !== "settled")) ? refundPause : undefined;
   },
   (error) => showRows(at("received"), [], explain(error)),
@@ -90,27 +149,22 @@ const announce = poll(async () => {
   if (state === undefined || (known !== undefined && state.height <= known)) return undefined;
   const [{ wallet: to, height }, before] = [state, known];
   const [since, most] = before === undefined ? [undefined, recalled] : [new Date(Math.min(lastSearch, Date.now()) - recent), listed];
-  const [fresh, begun] = [/** @type {Payment[]} */ ([]), Date.now()];
-  try {
-    for await (const payment of client.payments({ to, since })) {
-      if (payment.accepted.height <= (before ?? 0) || fresh.push(payment) === most) break;
-    }
-  } catch (error) {
-    const isUnreadable = isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE);
-    if (!isUnreadable && !isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
-  }
+  const begun = Date.now();
+  const { found } = await findReceived({ to, since }, most, before);
   if (signer?.address !== to) return undefined;
 
-  known = Math.max(height, fresh[0]?.accepted.height ?? 0);
+  // A later height may have settled between the two searches, so it waits for the next state.
+  const fresh = found.filter(({ accepted }) => accepted.height <= height);
+  known = height;
   lastSearch = begun;
   await addSettled(fresh);
 
   const news = fresh.filter(({ accepted }) => accepted.height > (before ?? height));
   if (news.length === 0 || signer?.address !== to) return undefined;
-  const [{ from, intent }] = news;
+  const [{ intent }] = news;
   const more = news.length > 1 ? ", and more: see Activity" : "";
-  const note = intent.memo ? `${isRefund(intent) ? "." : " for"} ${describeMemo(intent)}` : "";
-  report(`Received ${money(intent.amount, intent.mint)} from ${short(from)}${note}${more}.`);
+  const note = intent.kind === "pay" && intent.memo ? `${isRefund(intent) ? "." : " for"} ${describeMemo(intent)}` : "";
+  report(`${describeSettled(news[0])}${note}${more}.`);
   return undefined;
 });
 

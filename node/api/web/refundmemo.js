@@ -2,6 +2,7 @@
 // counts as a refund only once the payment that it returns has been verified.
 import { listHistory } from "./history.js";
 import { client, money } from "./network.js";
+import { partOf } from "./payees.js";
 import { dateOf } from "./time.js";
 
 /** @import { Intent, PayIntent } from "./paradox.js" */
@@ -18,6 +19,12 @@ const originals = new Map();
 
 /** @param {PayIntent} refund */
 const keyOf = ({ from, to, mint, amount, memo }) => `${from} ${to} ${mint} ${amount} ${memo}`;
+
+/**
+ * Returns the payment that a refund has returned. A payment with shares is never taken for a refund.
+ * @param {PayIntent} intent
+ */
+const originalOf = (intent) => (intent.shares ? undefined : originals.get(keyOf(intent)));
 
 /**
  * Returns the memo that refunds a payment without a reference.
@@ -77,21 +84,22 @@ export async function recogniseRefund(intent) {
   if (id !== "" && status === undefined) return; // The next call tries again.
 
   const paid = status?.state === "settled" && status.intent?.kind === "pay" ? status.intent : undefined;
-  const goesBack = paid?.from === intent.to && paid.to === intent.from && paid.mint === intent.mint;
-  originals.set(keyOf(intent), goesBack && intent.amount <= paid.amount ? paid : undefined);
+  const goesBack = paid?.from === intent.to && paid.mint === intent.mint;
+  originals.set(keyOf(intent), goesBack && intent.amount <= partOf(paid, intent.from) ? paid : undefined);
 }
 
 /** @param {PayIntent} intent */
-export const isRefund = (intent) => originals.get(keyOf(intent)) !== undefined;
+export const isRefund = (intent) => originalOf(intent) !== undefined;
 
 /**
  * Returns what a payment is for: the order that it refunds, or else its memo in quotes, or "".
  * @param {PayIntent} intent
  */
 export function describeMemo(intent) {
-  const paid = originals.get(keyOf(intent));
+  const paid = originalOf(intent);
   if (paid === undefined) return intent.memo ? `“${intent.memo}”` : "";
 
-  const order = paid.memo ? `“${paid.memo}”` : `the payment of ${money(paid.amount, paid.mint)} on ${dateOf(paid.created)}`;
+  const part = money(partOf(paid, intent.from), paid.mint);
+  const order = paid.memo ? `“${paid.memo}”` : `the payment of ${part} on ${dateOf(paid.created)}`;
   return `Refund of ${order}`;
 }

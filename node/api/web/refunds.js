@@ -5,29 +5,64 @@ import { make } from "./dom.js";
 import { nodeLink } from "./links.js";
 import { client, money } from "./network.js";
 import { fillRefund } from "./pay.js";
+import { partOf, partsOfPayment } from "./payees.js";
 import { isRefund } from "./refundmemo.js";
 
 /** @import { ConfirmedPayment, Refund } from "./paradox.js" */
 
-/** @typedef {ConfirmedPayment & { refunds?: Refund[] }} ListedPayment has `refunds` once they have been read. */
+/**
+ * @typedef {object} Listing
+ * @property {string[]} payees are the wallets whose parts count. A payer can add shares for anyone else, even for a
+ * second wallet of its own.
+ * @property {Refund[]} [refunds] are those of every wallet that it has paid, once they have been read.
+ */
+
+/** @typedef {ConfirmedPayment & Listing} ListedPayment */
 
 /** The refunds of the payments that are refunded in full and for good, by their ids. @type {Map<string, Refund[]>} */
 const refunded = new Map();
 
 /**
- * Reports whether settled refunds have returned all of a payment.
+ * Returns what a payment has given to its listed payees.
  * @param {ListedPayment} payment
  */
-export const isRefunded = (payment) => refundedOf(payment).settled >= payment.intent.amount;
+export const amountOf = ({ intent, payees }) => payees.reduce((sum, wallet) => sum + partOf(intent, wallet), 0n);
 
 /**
- * Returns what a payment's refunds have returned, and what they are about to return, in base units.
+ * Returns what some payees' refunds have returned, and what they are about to return, in base units.
  * @param {ListedPayment} payment
  */
-export function refundedOf({ refunds = [] }) {
+export function refundedOf({ refunds = [], payees }, wallets = payees) {
   const sums = { settled: 0n, underWay: 0n };
-  for (const { state, signed } of refunds) sums[state === "settled" ? "settled" : "underWay"] += signed.amount;
+  for (const { state, signed } of refunds) {
+    if (wallets.includes(signed.from)) sums[state === "settled" ? "settled" : "underWay"] += signed.amount;
+  }
   return sums;
+}
+
+/**
+ * Returns what is left of a wallet's part after its settled refunds.
+ * @param {ListedPayment} payment
+ * @param {string} wallet
+ */
+const heldBy = (payment, wallet) => partOf(payment.intent, wallet) - refundedOf(payment, [wallet]).settled;
+
+/**
+ * Reports whether each listed payee has returned all of its part by settled refunds.
+ * @param {ListedPayment} payment
+ */
+export const isRefunded = (payment) => payment.payees.every((wallet) => heldBy(payment, wallet) <= 0n);
+
+/**
+ * Returns the sentences about what some payees still hold of a payment with shares, or "".
+ * @param {ListedPayment} payment
+ * @param {string[]} wallets
+ */
+export function describeHolders(payment, wallets) {
+  const { intent, refunds } = payment;
+  const holders = intent.shares && refunds ? wallets.filter((wallet) => heldBy(payment, wallet) > 0n) : [];
+  const held = holders.map((wallet) => `${short(wallet)} still holds ${money(heldBy(payment, wallet), intent.mint)}.`);
+  return held.length > 0 ? `Each recipient refunds only its own part. ${held.join(" ")}` : "";
 }
 
 /**
@@ -35,12 +70,13 @@ export function refundedOf({ refunds = [] }) {
  * @param {ListedPayment} payment
  */
 export function describeRefunds(payment) {
-  const { amount, mint } = payment.intent;
+  const [amount, { mint }] = [amountOf(payment), payment.intent];
   const { settled, underWay } = refundedOf(payment);
 
   /** @param {bigint} part @param {string} verb */
   const sentence = (part, verb) => (part === 0n ? "" : `${part >= amount ? "All" : money(part, mint)} of it ${verb} refunded.`);
-  return `${sentence(settled, "has been")} ${sentence(underWay, "is being")}`.trim();
+  const holders = settled > 0n && payment.payees.length > 1 ? describeHolders(payment, payment.payees) : "";
+  return [sentence(settled, "has been"), sentence(underWay, "is being"), holders].filter(Boolean).join(" ");
 }
 
 /**
@@ -55,38 +91,46 @@ export async function withRefunds(payment) {
 
   /** @type {Refund[]} */
   const refunds = [];
+  const wallets = partsOfPayment(payment.intent).map(({ to }) => to);
   try {
-    for await (const refund of client.refunds({ ...payment, accepted })) refunds.push(refund);
+    for (const from of wallets) {
+      for await (const refund of client.refunds({ ...payment, accepted }, { from })) refunds.push(refund);
+    }
   } catch {
     // Those that were found, now or before, are shown.
     refunds.push(...(payment.refunds ?? []).filter((known) => refunds.every((found) => found.id !== known.id)));
   }
 
   const listed = { ...payment, refunds };
-  if (isRefunded(listed)) refunded.set(id, refunds);
+  if (isRefunded({ ...listed, payees: wallets })) refunded.set(id, refunds);
   return listed;
 }
 
 /**
- * Draws a payment. Its payee gets a button that refunds what is left of it.
+ * Draws a payment. Each listed payee gets a button that refunds what is left of its part.
  * @param {ListedPayment} payment
  * @param {string} note stands below the amount.
  */
 export function drawPayment(payment, note) {
-  const { id, from, intent, refunds } = payment;
+  const { id, from, intent, refunds, payees } = payment;
+  const [amount, wallet] = [amountOf(payment), signer?.address ?? ""];
 
   /** @type {HTMLElement[]} */
-  const actions = (refunds ?? []).map(({ id: refund, state, signed }) => {
-    const part = signed.amount < intent.amount ? ` ${money(signed.amount, intent.mint)}` : "";
+  const actions = (refunds ?? []).flatMap(({ id: refund, state, signed }) => {
+    if (!payees.includes(signed.from)) return [];
+    const part = signed.amount < amount ? ` ${money(signed.amount, intent.mint)}` : "";
     return nodeLink(`${state === "settled" ? "Refunded" : "Refunding"}${part}`, `intent/${refund}`, "good");
   });
-  const { settled, underWay } = refundedOf(payment);
-  const left = intent.amount - settled - underWay;
-  if (refunds && left > 0n && intent.to === signer?.address && !isRefund(intent)) {
-    actions.push(button("Refund", () => fillRefund(payment, refunds, left)));
+  const left = heldBy(payment, wallet) - refundedOf(payment, [wallet]).underWay;
+  if (refunds && left > 0n && payees.includes(wallet) && !isRefund(intent)) {
+    const own = refunds.filter(({ signed }) => signed.from === wallet);
+    actions.push(button("Refund", () => fillRefund(payment, own, left)));
   }
 
-  const what = make("div", "", make("b", "", money(intent.amount, intent.mint)), make("span", "soft", note));
+  const what = make("div", "", make("b", "", money(amount, intent.mint)), make("span", "soft", note));
+  const others = describeHolders(payment, partsOfPayment(intent).flatMap(({ to }) => (to === wallet ? [] : to)));
+  if (others && payees.includes(wallet)) what.append(make("span", "soft", others));
+
   const row = make("li", "", what, nodeLink(short(from), `intent/${id}`, "mono"), ...actions);
   row.dataset.id = id;
   return row;

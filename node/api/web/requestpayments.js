@@ -4,9 +4,10 @@ import { signer } from "./account.js";
 import { listHistory } from "./history.js";
 import { client } from "./network.js";
 import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__UNREADABLE, isParadoxError } from "./paradox.js";
+import { partOf, partsOfRequest } from "./payees.js";
 import { describeRefunds, drawPayment, isRefunded, withRefunds } from "./refunds.js";
 
-/** @import { ConfirmedPayment, IntentStatus, PaymentRequest } from "./paradox.js" */
+/** @import { ConfirmedPayment, Intent, IntentStatus, PaymentRequest } from "./paradox.js" */
 /** @import { ListedPayment } from "./refunds.js" */
 
 /**
@@ -34,6 +35,27 @@ export function paymentOf(status) {
   if ("accepted" in status) return { ...payment, state: status.state, accepted: status.accepted };
   return status.confirmed && { ...payment, state: "confirmed" };
 }
+
+/**
+ * Reports whether an intent pays a request. It must go to the request's payee, and give each payee at least its part.
+ * @param {Intent} intent
+ * @param {PaymentRequest} request
+ */
+export function paysRequest(intent, request) {
+  const { to, mint, reference } = request;
+  if (intent.kind !== "pay" || reference === undefined) return false;
+
+  const isForIt = intent.to === to && intent.mint === mint && intent.memo === reference;
+  return isForIt && partsOfRequest(request).every((part) => partOf(intent, part.to) >= part.amount);
+}
+
+/**
+ * Returns a payment of a request, in which only the parts of the request's payees count.
+ * @template {ConfirmedPayment} T
+ * @param {T} payment
+ * @param {PaymentRequest} request
+ */
+export const listedFor = (payment, request) => ({ ...payment, payees: partsOfRequest(request).map(({ to }) => to) });
 
 /**
  * Returns the unsettled payments with a reference. The client has no call that lists them, so a node names them and
@@ -74,9 +96,11 @@ const heightOf = ({ accepted }) => accepted?.height ?? Number.MAX_SAFE_INTEGER;
  * @returns {Promise<Search>}
  */
 export async function searchPayments(request, known) {
-  const { to, mint, amount = 1n, reference } = request;
   const found = new Map(known.map((payment) => [payment.id, payment]));
-  if (reference === undefined) return { payments: await Promise.all([...found.values()].map(withRefunds)), isPartial: false };
+
+  /** @param {ConfirmedPayment[]} payments */
+  const list = (payments) => Promise.all(payments.map((payment) => withRefunds(listedFor(payment, request))));
+  if (request.reference === undefined) return { payments: await list([...found.values()]), isPartial: false };
 
   let isPartial = false;
   try {
@@ -85,8 +109,7 @@ export async function searchPayments(request, known) {
 
     for await (const payment of first ? candidatesOf(request) : []) {
       const { id, intent } = payment;
-      const pays = intent.to === to && intent.mint === mint && intent.memo === reference && intent.amount >= amount;
-      if (pays && found.get(id)?.state !== "settled") found.set(id, payment);
+      if (paysRequest(intent, request) && found.get(id)?.state !== "settled") found.set(id, payment);
     }
   } catch (error) {
     isPartial = isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE);
@@ -94,7 +117,7 @@ export async function searchPayments(request, known) {
   }
 
   const payments = [...found.values()].sort((a, b) => heightOf(a) - heightOf(b) || (a.id < b.id ? -1 : 1));
-  return { payments: await Promise.all(payments.map(withRefunds)), isPartial };
+  return { payments: await list(payments), isPartial };
 }
 
 /**

@@ -8,17 +8,28 @@ import { refuseReceiveOnly } from "./entry.js";
 import { Filling } from "./filling.js";
 import { FieldError, readAmount } from "./input.js";
 import { menuText } from "./labels.js";
-import { goodsName } from "./names.js";
+import { goodsName, isIssuer } from "./names.js";
 import { client, mintNamed, money } from "./network.js";
 import { onSubmit } from "./notice.js";
-import { PARADOX_ERROR__SIGNER__REFUSED, isParadoxError, splitItem } from "./paradox.js";
+import {
+  PARADOX_ERROR__SIGNER__REFUSED,
+  isParadoxError,
+  parseRoyalty,
+  scaleShares,
+  sharesVersion,
+  splitItem,
+} from "./paradox.js";
 import { addPreview } from "./preview.js";
 import { endOffers, offersFor, replacePrices, watchStanding } from "./prices.js";
+import { watchProceeds } from "./proceeds.js";
 import { lifetimeOptions } from "./time.js";
 
 /** @import { AskIntent, Price } from "./paradox.js" */
 
 const [sellForm, priceForm, issueForm] = ["sell", "reprice", "issue"].map(formAt);
+
+/** The offer whose price is being changed. @type {AskIntent | undefined} */
+let repriced;
 
 /**
  * Shows the form that sells an item.
@@ -79,6 +90,16 @@ function closePriceForm() {
   priceForm.reset();
 }
 
+/** Returns the sale at the new price. Its shares keep their proportions, and the royalty is computed anew. */
+function readNewPrice() {
+  if (repriced === undefined) throw new Error("Choose an offer first.");
+
+  const { from: seller, item, mint, shares = [] } = repriced;
+  const amount = readAmount(priceForm, mintNamed(mint));
+  const kept = shares.filter(({ to }) => !isIssuer(to, item));
+  return { seller, item, mint, amount, shares: scaleShares(kept, repriced.amount, amount) };
+}
+
 /** @param {string} id @param {AskIntent} ask */
 async function changePrice(id, ask) {
   const wish = { signer: connected(), ask: id, amount: readAmount(priceForm, mintNamed(ask.mint)) };
@@ -125,6 +146,7 @@ export const priceButton = (id, ask) =>
         `You sign twice: to cancel this offer, and to make the new one.${wait}`,
     );
     onSubmit(priceForm, () => changePrice(id, ask));
+    repriced = ask;
 
     at("tab-market").click();
     priceForm.reset();
@@ -134,14 +156,25 @@ export const priceButton = (id, ask) =>
     field(priceForm, "amount").focus();
   });
 
+/** Returns the royalty that the person has typed. The percent sign is required, since 0.05 could mean 5%. */
+function readRoyalty() {
+  const input = field(issueForm, "royalty");
+  try {
+    return parseRoyalty(input.value.replace(/\s*(%?)\s*$/, "$1").trim().replace(",", ".") || undefined);
+  } catch {
+    throw new FieldError(input, "Enter a percentage up to 25%, such as 5% or 2.5%, or leave it empty.");
+  }
+}
+
 async function issue() {
   const [signer, name] = [connected(), field(issueForm, "name")];
   const item = `${signer.address}/${name.value.trim()}`;
   if (splitItem(item) === undefined) {
     throw new FieldError(name, "A name has 1 to 64 English letters, digits, dots, hyphens or underscores.");
   }
+  const royalty = readRoyalty();
   const clear = clearLater(issueForm, "name");
-  await submit((options) => client.issue({ signer, item }, options));
+  await submit((options) => client.issue({ signer, item, ...(royalty > 0n && { royalty }) }, options));
   clear();
 }
 
@@ -151,9 +184,12 @@ export function startSell() {
   const filling = new Filling(sellForm);
   onSubmit(sellForm, () => offer(filling));
   watchStanding(sellForm, readOffer);
+  watchProceeds(sellForm, () => ({ ...readOffer(), seller: connected().address }));
+  watchProceeds(priceForm, readNewPrice);
   addPreview(sellForm, () => field(sellForm, "item").value);
   addPreview(priceForm, () => priceForm.dataset.item ?? "");
   onSubmit(issueForm, issue);
+  at("issue-royalty").hidden = client.file.version < sharesVersion;
   at("reprice-keep").onclick = closePriceForm;
   onAccount(closePriceForm);
   onAccount(drawChoices);

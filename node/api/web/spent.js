@@ -36,7 +36,8 @@ const search = poll(async () => {
   if (page === undefined) return undefined; // The next state tries again.
 
   const fresh = (page.history ?? []).slice(0, recalled).filter((line) => (line.height ?? 0) > searched);
-  const found = await Promise.all(fresh.map(({ id }) => (id === undefined ? [] : verify(wallet, id))));
+  const ids = new Set(fresh.flatMap(({ id }) => id ?? [])); // A payment has a further line for each share.
+  const found = await Promise.all([...ids].map((id) => verify(wallet, id)));
   if (signer?.address !== wallet) return undefined;
 
   await addSettled(found.flat());
