@@ -90,6 +90,7 @@ test('a studio earns from a resale at a new price, and from an auction', bounded
   const shares = { [platform.address]: '2%' };
   const first = await client.ask({ signer: ann, item, mint, amount: '10', shares, reference: 'sword' });
   const ask = await client.changePrice({ signer: ann, ask: first, amount: '20' });
+  assert.equal(ask.cheaper, undefined, 'the replaced ask, which the node lists until its cancel has settled');
   const buy = () => settled(client.buy({ signer: bob, ask }));
   assert.deepEqual(await changesBy(buy), [18_600_000n, -20_020_000n, 400_000n, 1_000_000n]);
 

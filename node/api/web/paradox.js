@@ -10493,6 +10493,7 @@ async function warnOfStanding(q, wallet2, next, known) {
 }
 async function refuseUndercut(q, ask, replaced) {
   const standing2 = (await standingPrices(q, ask.from, ask)).filter((s) => s.ask === void 0 || !replaced?.(s.ask));
+  const cancelled = /* @__PURE__ */ new Set();
   for (const { id, ask: old } of standing2) {
     if (old === void 0 || old.to !== void 0 && old.to !== ask.to) {
       continue;
@@ -10501,8 +10502,9 @@ async function refuseUndercut(q, ask, replaced) {
     if (holder?.kind !== "cancel" || announcesMove(q.settings.network, holder)) {
       throw wrongArgument("amount", `the cheaper ask ${id} for the item stays open, and a buyer could take that; use changePrice, or cancel it first`);
     }
+    cancelled.add(id);
   }
-  return standing2;
+  return standing2.filter(({ id }) => !cancelled.has(id));
 }
 function warnOfPrices(q, standing2) {
   if (standing2.length > 0) {
@@ -12259,7 +12261,9 @@ var Intents = class {
     lookUp: async ({ from, royalty }) => royalty && demandEntries(this.inquiry(options), from)
   });
   ask = (w, options) => this.offer(w, options);
-  async offer(w, options, isDerived = false) {
+  /** `replaced` recognises the ask that `changePrice` has cancelled. A node lists it until that cancel has settled. */
+  async offer(w, options, replaced) {
+    const isDerived = replaced !== void 0;
     const issued = intentIn(w.item);
     let cheaper;
     const findCheaper = async (ask, mayStop = false) => {
@@ -12267,7 +12271,8 @@ var Intents = class {
       if (ask.quantity !== void 0) {
         return [];
       }
-      const standing2 = mayStop ? warnOfPrices(inquiry, await refuseUndercut(inquiry, ask)) : await warnOfStanding(inquiry, ask.from, ask);
+      const listed = mayStop ? refuseUndercut(inquiry, ask) : standingPrices(inquiry, ask.from, ask).catch(() => []);
+      const standing2 = warnOfPrices(inquiry, (await listed).filter((s) => s.ask === void 0 || !replaced?.(s.ask)));
       return standing2.flatMap((s) => s.ask ? [{ id: s.id, ask: s.ask }] : []);
     };
     let least = 0n;
@@ -12409,8 +12414,9 @@ var Intents = class {
     const terms = { ...unshared, ...shares2 && { shares: scaleShares(shares2, old.amount, next.amount) } };
     const royalty = await royaltyDue(this.inquiry(options), { seller: old.from, item, mint });
     createAskIntent(network, { ...terms, ...frame, royalty });
+    const replaced = (other) => (other.nonce - old.nonce) % nonceWindow === 0n;
     if (quantity === void 0 && await this.settings.store.get(await priceReference(this.settings, old)) === void 0) {
-      await refuseUndercut(this.inquiry(options), next, (other) => (other.nonce - old.nonce) % nonceWindow === 0n);
+      await refuseUndercut(this.inquiry(options), next, replaced);
     }
     const cancel = await this.withdraw(old, w.signer, options);
     const reference = await priceReference(this.settings, old);
@@ -12418,7 +12424,7 @@ var Intents = class {
       const { latest, previous = latest } = await this.findLatest(old, options);
       await this.proveUnsold(previous, reference, this.inquiry(options));
     }
-    return this.offer({ ...terms, signer: w.signer, reference }, options, true);
+    return this.offer({ ...terms, signer: w.signer, reference }, options, replaced);
   };
   /** Cancels an offer, and waits until it cannot sell. It returns the cancel if one was needed, and throws if the offer is sold. */
   async withdraw(old, signer, options) {

@@ -74,6 +74,7 @@ export async function warnOfStanding(q: Inquiry, wallet: Key, next: Price, known
  */
 export async function refuseUndercut(q: Inquiry, ask: AskIntent, replaced?: (old: AskIntent) => boolean): Promise<StandingPrice[]> {
   const standing = (await standingPrices(q, ask.from, ask)).filter((s) => s.ask === undefined || !replaced?.(s.ask));
+  const cancelled = new Set<string>();
   for (const { id, ask: old } of standing) {
     if (old === undefined || (old.to !== undefined && old.to !== ask.to)) {
       continue;
@@ -83,8 +84,9 @@ export async function refuseUndercut(q: Inquiry, ask: AskIntent, replaced?: (old
     if (holder?.kind !== 'cancel' || announcesMove(q.settings.network, holder)) {
       throw wrongArgument('amount', `the cheaper ask ${id} for the item stays open, and a buyer could take that; use changePrice, or cancel it first`);
     }
+    cancelled.add(id);
   }
-  return standing;
+  return standing.filter(({ id }) => !cancelled.has(id));
 }
 
 /** Reports standing prices to `onNotice`, and returns them. */

@@ -149,7 +149,7 @@ test('an ask that is being cancelled stops no other, and a list that cannot be r
   const { client, node } = setup();
   const cancel = await client.cancel({ signer: ann, intent: await client.ask(named({ ...price, item: 'axe', amount: '1' })) });
   node.wallet = (wallet) => json({ wallet, pending: [cancel.id] });
-  await client.ask(named({ ...price, item: 'axe' }));
+  assert.equal((await client.ask(named({ ...price, item: 'axe' }))).cheaper, undefined);
 
   const handle = node.handle.bind(node);
   node.handle = (path, init) => (path.startsWith('/api/asks') ? problem(500, 'internal') : handle(path, init));
