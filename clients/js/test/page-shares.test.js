@@ -158,7 +158,7 @@ test('a player resells by auction, and the studio gets its royalty', slow, async
   await seller.selectOption('#lot [name=item]', item);
   await fill(seller, 'lot', { least: '2' });
   await sees(seller, '#lot .proceeds', 'You receive1.9 TUSD');
-  await seller.evaluate(() => Object.assign(document.querySelector('#lot [name=duration] :checked'), { value: 15 }).value);
+  await seller.locator('#lot [name=duration] :checked').evaluate((option) => option.setAttribute('value', '25'));
   await press(seller, 'Open the auction');
   await sees(seller, '#lots li', 'Auction of');
 

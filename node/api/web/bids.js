@@ -45,8 +45,8 @@ export const describeLot = ({ least, step, mint, ends }) =>
  * @param {string} text
  * @param {Bid} bid
  */
-function withParts(text, { seller, item, mint, amount, royalty }) {
-  const parts = describeParts(partsOfSale({ seller, item, mint, amount, royalty }));
+function withParts(text, { terms, amount }) {
+  const parts = describeParts(partsOfSale({ ...terms, amount }));
   return parts ? `${text.replace(/\.$/, "")}. ${parts}` : text;
 }
 

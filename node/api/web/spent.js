@@ -26,7 +26,7 @@ async function verify(wallet, id) {
   if (status?.state !== "settled" || status.intent?.from !== wallet) return [];
 
   const { intent, accepted } = status;
-  return intent.kind === "pay" || intent.kind === "buy" ? [{ id, intent, accepted }] : [];
+  return intent.kind === "pay" || intent.kind === "buy" ? [{ id: status.id, intent, accepted }] : [];
 }
 
 const search = poll(async () => {
