@@ -13,7 +13,6 @@ import { deadline } from './network.js';
 import { blocksOf, bounded, directory, pages, running } from './pages.js';
 
 const source = join(pages, '../..');
-const terms = '5% of the price, and at least 0.1 TUSD';
 
 async function visit (browser, url, width) {
   const page = await browser.newPage({ viewport: { width, height: 700 } });
@@ -26,24 +25,23 @@ const showsPicture = (page) => page.waitForFunction(() => [...document.images].s
 
 async function sellAndResell (browser, game) {
   const step = /## 3[^]*?```/.exec(readFileSync(join(pages, 'studio.md'), 'utf8'))[0];
-  const [enter, buy, use, auction, bid, sell, pay] = [...step.matchAll(/\*\*(.+?)\*\*/g)].map(([, label]) => label);
+  const [enter, buy, use, auction, bid, sell] = [...step.matchAll(/\*\*(.+?)\*\*/g)].map(([, label]) => label);
   const ann = await visit(browser, game.url, 960);
   const ben = await visit(browser, game.url, 390);
   await Promise.all([press(ann, enter), press(ben, enter)]);
 
-  await Promise.all([sees(ann, 'Dragon Sword'), sees(ann, terms), showsPicture(ann)]);
+  await Promise.all([sees(ann, 'Dragon Sword'), showsPicture(ann)]);
   for (const label of [buy, use]) await press(ann, label);
   await sees(ann, 'In use');
 
   await press(ann, auction);
   await press(ben, bid);
-  await Promise.all([sees(ben, 'Your bid'), sees(ben, terms)]);
+  await Promise.all([sees(ben, 'Your bid'), sees(ben, 'and the studio 0.025 TUSD'), sees(ann, 'You receive 0.475 TUSD')]);
+  await shoot(ben, 'royalty-phone');
   await press(ann, sell);
 
-  await sees(ben, pay);
-  await shoot(ben, 'fee-phone');
-  await press(ben, pay);
-  await Promise.all([sees(ben, 'In use'), sees(ben, '9.3994 TUSD')]);
+  await press(ben, use);
+  await Promise.all([sees(ben, 'In use'), sees(ben, '9.4995 TUSD')]);
 }
 
 test('docs/build/studio.md', bounded, async (t) => {
@@ -59,10 +57,10 @@ test('docs/build/studio.md', bounded, async (t) => {
   const type = async (text) => (await promisify(exec)(`set -eu\n${home}\n${text}`, { cwd: directory, env: game.env })).stdout;
   const card = `${game.config.nodes[0]}/api/cards?item=${game.config.studio}/dragon-sword-1`;
   await type(offer);
-  await until(async () => (await (await fetch(card)).text()).includes(terms));
+  await until(async () => (await (await fetch(card)).text()).includes('Dragon Sword'));
 
   await sellAndResell(await openBrowser(t), game);
-  assert.match(await type(history), /\+0\.1 TUSD[^]*fee for dragon-sword-\d[^]*\+4 TUSD/);
+  assert.match(await type(history), /\+0\.025 TUSD[^]*\+4 TUSD/);
 
   await type(publish);
   await type('paradox catalogue check "$PWD/site"');

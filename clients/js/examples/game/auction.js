@@ -113,7 +113,8 @@ export async function list(wallet, { link }) {
     throw new Error(`The game runs ${maxAuctions} auctions at once. An auction must end first.`);
   }
 
-  state.auctions.push({ id, link, seller, item, ends, next: `${lot.least}`, bids: [] });
+  const royalty = Number(lot.royalty ?? 0n);
+  state.auctions.push({ id, link, seller, item, ends, royalty, next: `${lot.least}`, bids: [] });
   save();
 }
 

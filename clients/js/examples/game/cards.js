@@ -1,8 +1,8 @@
 // The cups' cards, from which `paradox catalogue build` makes the studio's catalogue. The server
-// writes their terms, so that they name the fee which it takes.
+// keeps a copy of those that it has read, so that the catalogue and the stock agree.
 import { spawnSync } from 'node:child_process';
-import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join, parse, resolve, sep } from 'node:path';
+import { cpSync, renameSync, rmSync } from 'node:fs';
+import { resolve, sep } from 'node:path';
 
 import { networkFile } from './settings.js';
 
@@ -16,7 +16,7 @@ import { networkFile } from './settings.js';
  * @typedef {object} Source
  * @property {string} key the name of the card's item, or the beginning of its items' names
  * @property {string} file its JSON file, or else its picture
- * @property {Card} card with the game's terms
+ * @property {Card} card
  *
  * @typedef {{ sources: Source[], keys: Set<string> }} Cards
  */
@@ -25,30 +25,23 @@ import { networkFile } from './settings.js';
 const maxOutputBytes = 256 << 20;
 
 /**
- * Copies a folder of pictures, adds terms to each card, and returns the cards.
+ * Copies a folder of pictures, and returns its cards.
  * @param {string} folder
  * @param {string} copy
- * @param {string} terms
  * @returns {Cards}
  */
-export function writeCards(folder, copy, terms) {
+export function writeCards(folder, copy) {
   if ((resolve(folder) + sep).startsWith(resolve(copy) + sep)) {
     throw new Error(`The server replaces ${resolve(copy)}. Keep your own files elsewhere.`);
   }
 
-  // The last copy stays until the new one is complete. One without the terms must not be published.
+  // The last copy stays until the new one is complete.
   const cache = `${copy}.cache`;
   const draft = resolve(cache, 'draft');
   rmSync(draft, { recursive: true, force: true });
   cpSync(folder, draft, { recursive: true, dereference: true });
 
-  const cards = build({ folder, draft, cache }, terms);
-  for (const { file, card } of cards.sources) {
-    const { dir, name, ext } = parse(file);
-    const json = ext.toLowerCase() === '.json' ? file : join(dir, `${name}.json`);
-    writeFileSync(join(draft, json), JSON.stringify(card));
-  }
-
+  const cards = build({ folder, draft, cache });
   rmSync(copy, { recursive: true, force: true });
   renameSync(draft, copy);
   return cards;
@@ -58,12 +51,12 @@ export function writeCards(folder, copy, terms) {
  * Returns what `paradox catalogue build` reads in the draft. An error has the paths of the
  * studio's own folder. The command's output stays only as a cache of converted pictures.
  * @param {{ folder: string, draft: string, cache: string }} paths
- * @param {string} terms
  * @returns {Cards}
  */
-function build({ folder, draft, cache }, terms) {
+function build({ folder, draft, cache }) {
   const signing = ['--domain=game.example', '--key=studio.json', `--network=${networkFile}`];
-  const flags = [`--terms=${terms}`, `--out=${cache}`, `--home=${cache}`, '--json'];
+  // The command lists the sources only with --terms.
+  const flags = ['--terms=', `--out=${cache}`, `--home=${cache}`, '--json'];
   const args = ['catalogue', 'build', draft, ...signing, ...flags];
   const result = spawnSync('paradox', args, { encoding: 'utf8', maxBuffer: maxOutputBytes });
 

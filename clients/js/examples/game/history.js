@@ -29,7 +29,7 @@ export function dismissNews(wallet, { text }) {
   if (text && news.get(wallet) === text) news.set(wallet, '');
 }
 
-/** Moves the history out of a game.json of release 0.6.0. */
+/** Moves the history out of an older game.json, and waives the fees for using cups that it lists. */
 export function importHistory() {
   for (const [index, payment] of (state.book ?? []).entries()) {
     book.set(`imported ${index}`, payment);
@@ -39,6 +39,9 @@ export function importHistory() {
     news.set(wallet, text);
   }
 
+  state.finished.push(...(state.fees ?? []).map(({ wallet, id }) => `${wallet}: ${id}`));
+
+  delete state.fees;
   delete state.book;
   delete state.news;
   save();

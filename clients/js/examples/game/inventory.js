@@ -2,6 +2,7 @@
 import { client, studio } from './network.js';
 import { readItem } from './owners.js';
 import { readNodes } from './page/nodes.js';
+import { royaltyTerm } from './royalty.js';
 import { nodes } from './settings.js';
 import { save, state } from './state.js';
 import { itemName } from './stockfile.js';
@@ -49,20 +50,21 @@ export function issuedOf(name) {
 }
 
 /**
- * Returns the names that some lines have yet to issue. The kinds take turns, so that all of them
+ * Returns the items that some lines have yet to issue. The kinds take turns, so that all of them
  * reach the shop with the first batch.
  * @param {Line[]} lines
  */
 export function missingItems(lines) {
-  const missing = lines.flatMap(({ name, count }) => {
+  const missing = lines.flatMap(({ name, count, royalty }) => {
     const issued = issuedOf(name);
     return Array.from({ length: count - issued }, (_, turn) => ({
       item: itemName(name, issued + turn + 1),
+      royalty,
       turn,
     }));
   });
   missing.sort((a, b) => a.turn - b.turn);
-  return missing.map(({ item }) => item).filter((item) => !unsold.has(item));
+  return missing.filter(({ item }) => !unsold.has(item));
 }
 
 /**
@@ -131,7 +133,7 @@ export async function checkItemLimit(lines) {
  */
 export async function issueBatch(lines, options) {
   const batch = missingItems(lines).slice(0, issuesAtOnce);
-  const results = await Promise.allSettled(batch.map((name) => issue(name, options)));
+  const results = await Promise.allSettled(batch.map((missing) => issue(missing, options)));
 
   const last = results.flatMap((result) => ('value' in result && result.value) || []).at(-1);
   if (last) await client.waitFor(last, 'settled', options);
@@ -143,12 +145,13 @@ export async function issueBatch(lines, options) {
 
 /**
  * The network makes a name only once, so any renewal is safe.
- * @param {string} name
+ * @param {{ item: string, royalty?: number }} missing
  * @param {Abortable} options
  */
-async function issue(name, options) {
+async function issue({ item: name, royalty }, options) {
   if (await exists(name)) return undefined;
 
   const item = `${studio.address}/${name}`;
-  return client.issue({ signer: studio, item, reference: item, renew: 'unpaid' }, options);
+  const terms = { item, ...(await royaltyTerm(item, royalty)) };
+  return client.issue({ signer: studio, ...terms, reference: item, renew: 'unpaid' }, options);
 }

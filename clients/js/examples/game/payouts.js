@@ -10,8 +10,8 @@ import {
 
 import { book, news } from './history.js';
 import { client, storedIntent, studio } from './network.js';
-import { grantPermit } from './owners.js';
-import { mint } from './settings.js';
+import { royaltyTerm } from './royalty.js';
+import { mint, royaltyBps } from './settings.js';
 import { save, state } from './state.js';
 import { startTask } from './tasks.js';
 
@@ -103,12 +103,11 @@ async function payDebt(debt, options) {
  * @param {Abortable} options
  */
 async function issueCup(payout, item, to, options) {
-  const wish = { signer: studio, to, item, reference: item, renew: true };
+  const royalty = await royaltyTerm(item, royaltyBps);
+  const wish = { signer: studio, to, item, ...royalty, reference: item, renew: true };
   const { sent, why } = await confirm(payout, () => client.issue(wish, options), wish, options);
   if (sent) {
-    // The first owner pays no fee, also once the nodes have deleted the issue.
-    const { accepted } = await client.waitFor(sent, 'settled', options);
-    grantPermit({ wallet: to, item: `${studio.address}/${item}`, height: accepted.height });
+    await client.waitFor(sent, 'settled', options);
     return;
   }
 

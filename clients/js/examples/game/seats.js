@@ -1,5 +1,5 @@
 // From "Play" to a match: takes the stakes, and pairs the players who have paid.
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 
@@ -13,7 +13,6 @@ import { cannotAfford, oweRefund, potObstacle, stakeOf } from './bank.js';
 import { book, news, players } from './history.js';
 import { deadlineOf, matchOf, startMatch } from './match.js';
 import { client, stake, storedIntent, studio } from './network.js';
-import { fileOf } from './owners.js';
 import { planSession, signerFor, signerOf } from './sessions.js';
 import { mint } from './settings.js';
 import { replaceFile, save, state, writeOrExit } from './state.js';
@@ -169,7 +168,16 @@ function referenceOf({ wallet, id }) {
 
 /** @param {Seat} seat */
 function fileOfSeat(seat) {
-  return fileOf(seat.wallet, `${stakeOf(seat)}`, olderDoubts);
+  return fileOf(seat.wallet, stakeOf(seat));
+}
+
+/**
+ * Returns the file of a wallet's doubtful stake. Its name is a hash, as some file systems ignore case.
+ * @param {string} wallet
+ * @param {bigint} amount
+ */
+function fileOf(wallet, amount) {
+  return `${olderDoubts}/${createHash('sha256').update(`${wallet} ${amount}`).digest('hex')}.json`;
 }
 
 /**
@@ -185,7 +193,7 @@ function readSeat(file) {
  * @param {string} wallet
  */
 function findDoubtful(wallet) {
-  const older = readSeat(fileOf(wallet, `${stake}`, olderDoubts));
+  const older = readSeat(fileOf(wallet, stake));
   return older ?? state.doubtful.find((seat) => seat.wallet === wallet && stakeOf(seat) === stake);
 }
 

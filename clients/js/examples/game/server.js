@@ -7,8 +7,7 @@ import { json } from 'node:stream/consumers';
 import { advanceAuctions, auctionsView, bid, endAuction, list, standingBidsOf } from './auction.js';
 import { cannotAfford, gift, hasCupsLeft, prize } from './bank.js';
 import { writeCards } from './cards.js';
-import { advanceDisplays } from './display.js';
-import { advanceFees, gameFee, quoteCup, terms, useCup } from './fees.js';
+import { advanceDisplays, cupState, useCup } from './display.js';
 import { dismissNews, importHistory, netting, news, players } from './history.js';
 import { advanceMatches, matchView, move } from './match.js';
 import { stake, studio } from './network.js';
@@ -16,6 +15,7 @@ import { pruneOutbox } from './outbox.js';
 import { sentenceFor } from './page/errors.js';
 import { signInText, walletOf } from './passes.js';
 import { advancePayouts, payoutObstacle } from './payouts.js';
+import { checkNetwork } from './royalty.js';
 import { advanceSeats, planStake, play, seatOf } from './seats.js';
 import { firstKey, planSession } from './sessions.js';
 import * as settings from './settings.js';
@@ -39,8 +39,6 @@ export const config = {
   stake: `${stake}`,
   prize: `${prize}`,
   gift: settings.giftAmount,
-  terms,
-  gameFee,
   limit: settings.sessionLimit,
   duration: settings.auctionSeconds,
   signIn: signInText,
@@ -83,7 +81,7 @@ const actions = {
   bid,
   endAuction,
   dismissNews,
-  quoteCup,
+  cupState,
   useCup,
 };
 
@@ -120,7 +118,8 @@ async function answer(request) {
 
 function openShelf() {
   try {
-    return new Shelf(new Stock(writeCards(settings.pictures, 'cards', terms)));
+    if (settings.royaltyBps > 0) checkNetwork('Start the game with ROYALTY=0% to run it without.');
+    return new Shelf(new Stock(writeCards(settings.pictures, 'cards')));
   } catch (error) {
     console.error(/** @type {Error} */ (error).message);
     process.exit(1);
@@ -133,7 +132,6 @@ function tick(shelf) {
   advanceMatches();
   advancePayouts();
   advanceAuctions();
-  advanceFees();
   advanceDisplays();
   shelf.advance();
   startTask('outbox', pruneOutbox);

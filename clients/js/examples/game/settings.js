@@ -1,6 +1,8 @@
 // The server's settings, which come from the environment.
 import { fileURLToPath } from 'node:url';
 
+import { parseRoyalty } from '@phantom-paradox/core';
+
 const { env } = process;
 
 /**
@@ -24,17 +26,13 @@ if (!Number.isInteger(studioShareBps) || studioShareBps >= 5000) {
   );
 }
 
-/** The game's fee as a share of a cup's last price, in hundredths of a percent. */
-export const gameFeeBps = numberFrom('GAME_FEE_BPS', 500);
-if (!Number.isInteger(gameFeeBps) || gameFeeBps > 10_000) {
-  throw new Error('GAME_FEE_BPS must be a whole number up to 10000, which is the whole price');
+// A royalty can never be changed, so a studio that has chosen a fee must choose again.
+for (const name of ['GAME_FEE_BPS', 'LEAST_GAME_FEE'].filter((other) => other in env)) {
+  throw new Error(`${name} is no longer a setting; set ROYALTY instead, such as 5% or 0%`);
 }
 
-/** The least fee, which is also the fee for an unknown price. */
-export const leastGameFee = env.LEAST_GAME_FEE ?? '0.1';
-if (!/^\d+(\.\d+)?$/.test(leastGameFee)) {
-  throw new Error(`LEAST_GAME_FEE is "${leastGameFee}", but must be an amount such as 0.1`);
-}
+/** The royalty of the winners' cups and of those of SHELF, in hundredths of a percent. */
+export const royaltyBps = Number(parseRoyalty(env.ROYALTY ?? '5%'));
 
 /** The folder with the cups' pictures and cards. */
 export const pictures = env.PICTURES || fileURLToPath(new URL('cups', import.meta.url));

@@ -86,7 +86,7 @@ function buildCatalogue() {
   try {
     execFileSync('paradox', ['catalogue', 'build', 'cards', ...flags]);
   } catch {
-    process.exit(1); // The command has named the file. The old cards could name another fee.
+    process.exit(1); // The command has named the file.
   }
 }
 
@@ -115,6 +115,12 @@ for (const { address } of [studio, sponsor]) {
 }
 const client = createParadoxClient({ nodes: [node], network: await readNetworkFile(networkFile) });
 await client.ensureCanPay({ signer: studio, mint: 'TUSD', amount: '250', topUp: '500' });
+
+// A royalty is paid only in the mints in which the studio has an entry.
+for (const { mint } of client.network.mints) {
+  if (!(await client.hasEntry(studio.address, mint)))
+    await client.openEntry({ signer: studio, mint });
+}
 
 const shared = { NETWORK: networkFile, GRANT_SECRET: randomUUID() };
 const [, sponsorPort] = await runScript('../sponsor/sponsor.js', /port: (\d+)/, {

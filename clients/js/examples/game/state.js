@@ -26,16 +26,6 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
  * @property {string} [item] the name of a cup that comes with it
  * @property {boolean} [parked] set while the player has no entry in the vault
  *
- * @typedef {object} Fee A game's fee that a player has agreed to.
- * @property {string} id the charge's reference
- * @property {string} wallet
- * @property {string} item
- * @property {number} height a height at which the wallet owned the cup
- * @property {number} since the height of its purchase, or 0 if no node has proven one
- * @property {string} amount
- * @property {string} [key] the session key that has signed it
- * @property {boolean} [doubtful] set while it is unpaid only by a node's word, until the next try
- *
  * @typedef {object} Auction
  * @property {string} id
  * @property {string} link the signed lot
@@ -43,6 +33,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
  * @property {string} item
  * @property {number} ends
  * @property {string} next the amount of the next bid
+ * @property {number} [royalty] the rate that its sale pays, in hundredths of a percent
  * @property {Bid[]} bids one per bidder, the highest first
  * @property {boolean} [delisted] set once its seller has ended it; it stays while its bids stand
  *
@@ -60,7 +51,6 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
  * @property {Seat[]} doubtful the seats whose stakes are unpaid only by a node's word
  * @property {Match[]} matches
  * @property {Debt[]} debts
- * @property {Fee[]} fees
  * @property {Auction[]} auctions
  * @property {string[]} gifted the wallets that have had a starting balance
  * @property {number} cups the number of the last cup
@@ -69,6 +59,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
  * @property {string[]} withdrawn the names of the lines that were removed from it
  * @property {{ name: string, count: number }[]} issued up to which number each kind's items exist
  * @property {string[]} finished the references that the outbox can forget
+ * @property {{ id: string, wallet: string }[]} [fees] only in a file of release 0.12.0 or older
  * @property {Payment[]} [book] only in a file of release 0.6.0, like `news`
  * @property {{ wallet: string, text: string }[]} [news]
  */
@@ -82,7 +73,6 @@ export const state = {
   doubtful: [],
   matches: [],
   debts: [],
-  fees: [],
   auctions: [],
   gifted: [],
   cups: 0,

@@ -6,7 +6,8 @@ import { formatDecimal, parseAmount } from '@phantom-paradox/core';
 
 import { checkItemLimit, issueBatch, listUnsold, missingItems } from './inventory.js';
 import { token } from './network.js';
-import { shelfSize, stockFile } from './settings.js';
+import { checkNetwork } from './royalty.js';
+import { royaltyBps, shelfSize, stockFile } from './settings.js';
 import { save, state } from './state.js';
 import { overlaps, parseStock } from './stockfile.js';
 
@@ -89,6 +90,7 @@ export class Stock {
     if (!lines || JSON.stringify(lines) === JSON.stringify(state.stock)) return;
 
     checkLastPrice(bytes, lines.at(-1));
+    if (lines.some(({ royalty }) => royalty)) checkNetwork('Remove them to sell without.');
 
     const kinds = this.kinds(lines);
     if (kinds.some((kind) => isForSale(kind) && kind.offers === 0)) {
@@ -166,7 +168,7 @@ function lineOfCard({ key, file, card: { price } }) {
 
   try {
     const amount = `${parseAmount(`${price}`, token)}`;
-    return [{ name: key, count: Math.floor(shelfSize), amount }];
+    return [{ name: key, count: Math.floor(shelfSize), amount, royalty: royaltyBps }];
   } catch {
     console.error(`${file} is not sold: its price "${price}" is not an amount such as 0.5`);
     return [];

@@ -1,5 +1,6 @@
-// Parses the stock file, which has a line "name,count,price" for each kind that the studio sells.
-import { parseAmount } from '@phantom-paradox/core';
+// Parses the stock file, which has a line "name,count,price,royalty" for each kind that the studio
+// sells. The royalty is optional.
+import { parseAmount, parseRoyalty } from '@phantom-paradox/core';
 
 import { keyOf } from './page/kinds.js';
 
@@ -8,13 +9,14 @@ import { keyOf } from './page/kinds.js';
  * @property {string} name one item, or with a final hyphen a numbered series
  * @property {number} count how many there are in all, including the sold ones
  * @property {string} amount the price in base units, or '' for items that are only issued
+ * @property {number} [royalty] in hundredths of a percent, for the items that are yet to be issued
  */
 
 // The server keeps the name of each unsold item in memory, and lists them all at its start.
 const maxItems = 100_000;
 
 // An empty row, a comment, Excel's note of its separator, or the header.
-const withoutStock = /^(,*$|#|sep=|name,count,price,*$)/i;
+const withoutStock = /^(,*$|#|sep=|name,count,price(,royalty)?,*$)/i;
 
 /**
  * Returns the name of a line's item. The first has the number 1.
@@ -96,10 +98,13 @@ function splitRow(row, separator) {
  * @returns {Line}
  */
 function parseLine(fields, separator, token) {
-  const [name, count, price, ...rest] = fields;
+  const [name, count, price, percentage = '', ...rest] = fields;
+  if (separator === ',' && /^\d+$/.test(percentage) && /^\d+\s*%$/.test(rest[0])) {
+    throw new Error('a decimal comma splits the price or the royalty; write a point, as in 2.5%');
+  }
   if (price === undefined || rest.some(Boolean) || !name || !/\d/.test(count)) {
     throw new Error(
-      'write a name, a count and a price in this order, and nothing else: arrow-,100,0.5',
+      'write a name, a count and a price in this order, and at most a royalty: arrow-,100,0.5,5%',
     );
   }
   if (!/^\d{1,9}([.,]00?)?$/.test(count)) {
@@ -113,12 +118,35 @@ function parseLine(fields, separator, token) {
     throw new Error(`the price "${price}" can mean two amounts; write ${whole} or ${price}0`);
   }
 
+  const royalty = readRoyalty(percentage);
   try {
     const amount = price && `${parseAmount(price.replace(',', '.'), token)}`;
-    return { name, count: parseInt(count, 10), amount };
+    return { name, count: parseInt(count, 10), amount, ...(royalty > 0 && { royalty }) };
   } catch {
     const rule = `an amount above 0 such as 0.5, with at most ${token.decimals} decimals`;
     throw new Error(`the price "${price}" is not ${rule}`);
+  }
+}
+
+/**
+ * Returns a royalty in hundredths of a percent. It can never be changed, so nothing is guessed: a
+ * spreadsheet saves 5% as 0.05 or as 5, depending on the cell's format.
+ * @param {string} text
+ */
+function readRoyalty(text) {
+  if (/^(0+([.,]0+)?)?$/.test(text)) return 0;
+  if (/^[\d.,]+$/.test(text)) {
+    throw new Error(
+      `the royalty "${text}" has no percent sign; write it like 5%, also in a spreadsheet's cell, ` +
+        'and check that no comma within a number has moved the columns',
+    );
+  }
+
+  try {
+    const plain = text.replace(',', '.').replace(/\s+%$/, '%');
+    return Number(parseRoyalty(plain.replace(/(\.\d\d)0+%$/, '$1%')));
+  } catch {
+    throw new Error(`the royalty "${text}" is not a percentage up to 25% with at most 2 decimals`);
   }
 }
 

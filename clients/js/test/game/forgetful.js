@@ -1,7 +1,6 @@
-// Loaded into the game's server, this replaces fields of an item's owners by those in owners.json. A node that has deleted a sale omits its `id`,
-// `from`, `mint` and `price` (ItemOwner in docs/api.md). While the file `pruned` exists, the node cannot tell whether an expired intent
-// has settled (the code `pruned` and the field `first`, on the same page).
-import { existsSync, readFileSync } from 'node:fs';
+// Loaded into the game's server. While the file `pruned` exists, the node cannot tell whether an expired intent has
+// settled (the code `pruned` and the field `first` in docs/api.md).
+import { existsSync } from 'node:fs';
 
 const { fetch } = globalThis;
 
@@ -14,10 +13,5 @@ async function withoutHeights(response) {
 globalThis.fetch = async (url, init) => {
   const response = await fetch(url, init);
   if (!response.ok && `${url}`.includes('/api/intents') && existsSync('pruned')) return withoutHeights(response);
-  if (!response.ok || !`${url}`.includes('/api/items/') || !existsSync('owners.json')) return response;
-
-  const item = await response.json();
-  const change = JSON.parse(readFileSync('owners.json', 'utf8'));
-  const history = item.history.map((owner) => ({ ...owner, ...change }));
-  return new Response(JSON.stringify({ ...item, history }, (_, value) => value ?? undefined));
+  return response;
 };

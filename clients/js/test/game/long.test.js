@@ -51,8 +51,10 @@ class Books {
     this.accounts[winner].cups += 1;
   }
 
-  sale(seller, buyer, price) {
+  sale(studio, seller, buyer, price) {
     this.pay(buyer, seller, price);
+    this.accounts[seller].balance -= price / 20n; // The royalty is 5%.
+    this.accounts[studio].balance += price / 20n;
     this.accounts[seller].cups -= 1;
     this.accounts[buyer].cups += 1;
   }
@@ -148,7 +150,7 @@ async function openAuction(players, books) {
     await until(() => Date.now() > ends);
     await seller.sell(await auction());
     await until(async () => !(await auction()));
-    books.sale(seller.address, buyer.address, 1_000_000n);
+    books.sale(seller.config.studio, seller.address, buyer.address, 1_000_000n);
   };
 }
 

@@ -106,7 +106,7 @@ export async function playInBrowsers (t, game) {
   await Promise.all([sees(ben, 'You sold cup-2 for 0.5 TUSD.'), sees(ann, 'You bought cup-2 for 0.5 TUSD.')]);
   assert.deepEqual(prompts, [], 'the bid');
 
-  assert.deepEqual(await game.balances(...wallets), [10_492_500n, 9_495_000n]);
+  assert.deepEqual(await game.balances(...wallets), [10_492_500n, 9_470_000n]);
   assert.deepEqual((await game.client.wallet(wallets[0])).items.map((item) => item.split('/')[1]), ['cup-1', 'cup-2', 'cup-3']);
   for (const wallet of wallets) assert.equal((await game.client.vaultWallet(wallet)).lamports, 0n);
   await sees(ann, 'Stakes and pots 11.994 TUSD');

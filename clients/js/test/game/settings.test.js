@@ -15,3 +15,9 @@ test('players get a URL with a path only if it is named for them', async () => {
   assert.deepEqual((await settingsWith(bare)).pageNodes, [bare]);
   assert.deepEqual((await settingsWith(keyed, prefixed)).pageNodes, [prefixed]);
 });
+
+test('a setting of the former fee stops the game, since a royalty cannot be taken back', async (t) => {
+  process.env.GAME_FEE_BPS = '0';
+  t.after(() => delete process.env.GAME_FEE_BPS);
+  await assert.rejects(settingsWith('https://d.test/'), /GAME_FEE_BPS .* set ROYALTY/);
+});

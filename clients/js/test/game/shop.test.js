@@ -96,11 +96,8 @@ async function resale({ ann, ben }) {
   await settled(ann);
 
   await ann.client.ask({ signer: ann.signer, item, mint, amount: '5.9', reference: crypto.randomUUID() });
-  assert.equal((await offerOf(ben, 'sword-')).total, 6_006_000n);
-
-  await ann.client.ask({ signer: ann.signer, item, mint, amount: '5', reference: crypto.randomUUID() });
-  const { ask, gameFee, total } = await offerOf(ben, 'sword-');
-  assert.deepEqual([ask.from, gameFee, total], [ann.address, 250_000n, 5_255_250n]);
+  const { ask, total } = await offerOf(ben, 'sword-');
+  assert.deepEqual([ask.from, total], [ann.address, 5_905_900n]);
 }
 
 async function losesInBrowser(browser, { game, ben }, width) {
@@ -116,7 +113,7 @@ async function losesInBrowser(browser, { game, ben }, width) {
   await page.goto(game.url);
   await press(page, 'Join with a practice wallet');
 
-  for (const text of ['From the studio', 'Resale', '5.25525 TUSD with the game', '<b>Not</b> for duels.', 'studio.example']) await sees(page, text);
+  for (const text of ['From the studio', 'Resale', '5.9059 TUSD with the network', '<b>Not</b> for duels.', 'studio.example']) await sees(page, text);
   await page.waitForFunction(() => [...document.images].some((image) => getComputedStyle(image).imageRendering === 'pixelated'));
 
   // Ben buys the arrow while the player's account is being opened.
@@ -239,7 +236,7 @@ test("the game's shop", { timeout: 3 * deadline }, async (t) => {
     ben.onSign = undefined;
   });
 
-  await t.test("a resale ranks by its cost with the game's fee", () => resale(stage));
+  await t.test("a resale ranks by its price", () => resale(stage));
 
   await t.test('the page shows costs and terms, and offers a loser the next item', async (t) => {
     const browser = await openBrowser(t);

@@ -130,17 +130,16 @@ test('the game takes the cards that catalogue build takes, with its keys', bound
   }, { SHELF: '1' });
 
   await seesShelf(game, ['kings-epee-1 2', 'sword-1 4']);
-  assert.deepEqual(cardOf(game, 'sword-.json'), { name: 'Sword', terms: `${game.config.terms} Sharp.`, price: '4' });
-  assert.equal(cardOf(game, 'shield-.json').terms, game.config.terms);
+  assert.equal((await until(async () => (await (await botOf(game, 1)).offers()).at(-1).card)).terms, 'Sharp.');
 });
 
-test("a generator's folder is sold with the game's terms", bounded, async (t) => {
+test("a generator's folder is sold with its cards", bounded, async (t) => {
   const game = await open(t, { 'json/1.json': '{"name":"Ape #1","image":"ipfs://NewUriToReplace/1.png"}', 'images/1.png': picture });
   const ann = await botOf(game, 1);
   writeStock(game, '1,1,3');
 
-  const { name, terms } = await until(async () => (await ann.offers())[0]?.card);
-  assert.deepEqual([name, terms], ['Ape #1', game.config.terms]);
+  const { name } = await until(async () => (await ann.offers())[0]?.card);
+  assert.equal(name, 'Ape #1');
 });
 
 test('a bad card ends the start with its name, and no stack trace', bounded, async (t) => {
@@ -156,7 +155,7 @@ test('cards that cannot be read leave the last copy, and the error says why', (t
 
   for (const [path, want] of [[dirname(binary), /has not read the cards/], [data, /needs paradox on the PATH/]]) {
     process.env.PATH = path;
-    assert.throws(() => writeCards(join(data, 'pictures'), join(data, 'cards'), ''), want);
+    assert.throws(() => writeCards(join(data, 'pictures'), join(data, 'cards')), want);
     assert.deepEqual(cardOf({ data }, 'sword-.json'), { name: 'Sword' });
   }
 });

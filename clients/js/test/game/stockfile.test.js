@@ -24,11 +24,32 @@ test('a stock file can come from an editor, a shell or a spreadsheet', () => {
   }
 });
 
+test('a royalty is read as people and spreadsheets write a percentage', () => {
+  for (const [text, royalty] of [
+    ['name,count,price,royalty\narrow-,1,4,5%', 500],
+    ['arrow-,1,4, 5 %', 500],
+    ['arrow-,1,4,"2,5%"', 250],
+    ['Name;Count;Price;Royalty;\narrow-;1;4;2,50\u00a0%;', 250],
+    ['arrow-\t1\t4\t25.000%', 2500],
+    ['arrow-,1,4,0%'],
+    ['arrow-,1,4,0'],
+    ['arrow-,1,4,'],
+  ]) {
+    assert.deepEqual(parse(text), [{ name: 'arrow-', count: 1, amount: '4000000', ...(royalty && { royalty }) }], text);
+  }
+});
+
 test('a fault names its line and its remedy', () => {
   for (const [text, want] of [
-    ['\narrow-,1,000,4', /line 2: write a name, a count and a price/],
+    ['\narrow-,1,000,4', /line 2: .*comma within a number/],
     ['arrow-,1e3,4', /"1e3" is not a whole number/],
-    ['arrow-,5,1,5', /write a name, a count and a price/],
+    ['arrow-,5,1,5', /royalty "5" has no percent sign/],
+    ['arrow-,5,1,0.05', /royalty "0.05" has no percent sign/],
+    ['arrow-;5;1;0,05', /royalty "0,05" has no percent sign/],
+    ['arrow-,5,1,2,5%', /decimal comma splits/],
+    ['arrow-,5,1,26%', /up to 25%/],
+    ['arrow-,5,1,2.555%', /at most 2 decimals/],
+    ['arrow-,5,5%', /price "5%" is not an amount/],
     ['arrow-;1.000;4', /"1.000" is not a whole number/],
     ['crown;1;1.250', /"1.250" can mean two amounts; write 1250 or 1.2500/],
     ['crown,1,"1,250"', /"1,250" can mean two amounts/],

@@ -1,7 +1,7 @@
 // The game continues in a directory that the game of an earlier release has left. It needs the history.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -17,7 +17,7 @@ import { seesShelf, shelfOf, writeStock } from './shelves.js';
 import { startGame, until } from './stage.js';
 
 const workspace = fileURLToPath(new URL('../..', import.meta.url));
-const settings = { WINDOW: '1s', AUCTION: '500' };
+const settings = { WINDOW: '1s', AUCTION: '500', ROYALTY: '0%' }; // These networks have no royalties.
 const mint = 'TUSD';
 
 /** Unpacks a folder of a release into a directory. */
@@ -98,17 +98,7 @@ test(
   },
 );
 
-/** Returns the copy of the cards, and the catalogue that was signed from it. */
-function publishedBy({ data }) {
-  const read = (file) => readFileSync(join(data, file), file.endsWith('.json') ? 'utf8' : 'base64');
-  const cards = readdirSync(join(data, 'cards')).map((name) => [name, read(`cards/${name}`)]);
-  return {
-    cards: cards.map(([name, text]) => [name, name.endsWith('.json') ? JSON.parse(text) : text]),
-    list: read('site/.well-known/paradox/catalogues.json'),
-  };
-}
-
-test('the shelf, the cards and the offers of release 0.9.0 carry over', { timeout: 2 * deadline }, async (t) => {
+test('the shelf and the offers of release 0.9.0 carry over', { timeout: 2 * deadline }, async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'paradox-game-'));
   install('1d72492a', directory);
   const pictures = join(directory, 'examples/game/cups');
@@ -135,16 +125,15 @@ test('the shelf, the cards and the offers of release 0.9.0 carry over', { timeou
   await ann.buy(axe);
   await playMatch(ann, ben);
   await until(() => game.state().debts.length === 0);
-  const before = { offers: await offers(), shelf: await shelfOf(game), published: publishedBy(game) };
+  const before = { offers: await offers(), shelf: await shelfOf(game) };
 
   await game.stop();
   game = await startGame(`node "${startScript}"`, directory, { ...shop, PORT: game.env.PORT });
-  assert.deepEqual(publishedBy(game), before.published);
 
   writeStock(game, 'dragon-sword-,2,4');
   await seesShelf(game, [...before.shelf, 'dragon-sword-2 4']);
   assert.deepEqual((await offers()).filter(({ ask }) => !ask.item.endsWith('sword-2')), before.offers);
-  assert.deepEqual(await ann.quote(axe.ask.item), { state: 'usable' });
+  assert.equal(await ann.cupState(axe.ask.item), 'usable');
 
   await playMatch(ann, ben);
   await until(() => game.state().debts.length === 0);

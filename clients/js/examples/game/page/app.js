@@ -1,9 +1,9 @@
 // Draws what the server and the network know. The page keeps nothing of a match, so a reload loses
 // nothing.
 import { canSignIntents, watchWallets } from '@phantom-paradox/client';
-import { feeOf, formatDecimal } from '@phantom-paradox/core';
+import { formatDecimal, shareOf } from '@phantom-paradox/core';
 
-import { Answers, cards, describeCup, isSteady, termsOf } from './cups.js';
+import { Answers, cards, describeCup, termsOf } from './cups.js';
 import { button, byId, element, show, showStatus } from './dom.js';
 import { nameOf } from './kinds.js';
 import { follow } from './live.js';
@@ -52,7 +52,6 @@ const cashNote = 'To cash out without SOL, you must first play a match.';
 
 const cupTexts = {
   notOwned: 'Yours. You can use it after the next settlement.',
-  paying: "Paying the game's fee…",
   inUse: 'In use: your opponents see it.',
 };
 
@@ -86,7 +85,10 @@ const selling = new Set();
 /** The server's message that the page shows. */
 let shownNews = '';
 
-const quotes = new Answers((item) => player.quote(item), isSteady);
+const cupStates = new Answers(
+  (item) => player.cupState(item),
+  (state) => state !== 'notOwned',
+);
 
 /** Changes whenever the player's money on Solana may have. */
 let balanceVersion = '';
@@ -137,10 +139,9 @@ function durationOf(settlements) {
  * @param {string} verb
  * @param {string} amount in base units
  * @param {(deposit: bigint) => Promise<unknown>} spend
- * @param {{ value?: string, shown?: bigint | string }} [options] what it acts on, and the amount
- *   on its label
+ * @param {{ value?: string }} [options] what it acts on
  */
-function spendButton(verb, amount, spend, { value = '', shown = amount } = {}) {
+function spendButton(verb, amount, spend, { value = '' } = {}) {
   const deposit = player.depositFor(BigInt(amount), holdings);
   const label = deposit > 0n ? `Deposit ${money(deposit)} and ${verb.toLowerCase()}` : verb;
 
@@ -148,7 +149,7 @@ function spendButton(verb, amount, spend, { value = '', shown = amount } = {}) {
     hasSeenDeposit = deposit > 0n;
     return spend(deposit);
   }
-  return button(`${label} ${money(shown)}`, press, { value });
+  return button(`${label} ${money(amount)}`, press, { value });
 }
 
 /** @param {View} view */
@@ -237,37 +238,16 @@ async function untilShown(action, result) {
 
 /** @param {string} item */
 function ownCupRow(item) {
-  const quote = quotes.poll(item);
+  const state = cupStates.poll(item);
   const least = `${startingPrice} ${player.token.symbol}`;
   const offer = button(`Auction from ${least}`, () =>
     untilShown(player.auction(item), `You are auctioning ${nameOf(item)} from ${least}.`),
   );
 
-  if (quote?.state === 'due') return feeRow(item, quote, offer);
-  if (quote?.state !== 'usable')
-    return cupRow(item, quote ? cupTexts[quote.state] : 'Yours', offer);
+  if (state !== 'usable') return cupRow(item, state ? cupTexts[state] : 'Yours', offer);
 
-  const use = button('Use', () => player.post('useCup', { item }).finally(() => quotes.clear()));
+  const use = button('Use', () => player.post('useCup', { item }).finally(() => cupStates.clear()));
   return cupRow(item, 'Yours', use, offer);
-}
-
-/**
- * Asks for the game's fee. The button names all that leaves the player's balance.
- * @param {string} item
- * @param {import('../fees.js').Due} due
- * @param {Node} offer
- */
-function feeRow(item, due, offer) {
-  const networkFee = feeOf(player.client.network, BigInt(due.amount));
-  const pay = spendButton(
-    'Pay',
-    due.amount,
-    (deposit) => player.payFee(item, due, deposit).finally(() => quotes.clear()),
-    { value: `${due.since} ${due.key}`, shown: BigInt(due.amount) + networkFee },
-  );
-
-  const text = `To use it, pay the game's fee of ${money(due.amount)} once`;
-  return cupRow(item, `${text}, and ${money(networkFee)} to the network.`, pay, offer);
 }
 
 /**
@@ -276,10 +256,11 @@ function feeRow(item, due, offer) {
  */
 function offerRow(offer, verb) {
   const { item, amount, from } = offer.ask;
-  const fees = offer.gameFee > 0n ? "the game's and the network's fees" : "the network's fee";
+  const royalty = shareOf(offer.ask, config.studio);
   const details = [
     from === config.studio ? 'From the studio' : 'Resale',
-    element('small', `${money(offer.total)} with ${fees}`),
+    element('small', `${money(offer.total)} with the network's fee`),
+    royalty > 0n ? element('small', `The studio gets ${money(royalty)} of the price.`) : '',
     ...termsOf(offer),
   ];
 
@@ -344,6 +325,19 @@ function drawShop() {
   drawUnbought();
 }
 
+/**
+ * Says who gets what of an auction's best bid, if it pays a royalty.
+ * @param {Auction} auction
+ */
+function describeRoyalty({ bids, next, royalty: rate = 0, seller }) {
+  const price = BigInt(bids[0]?.amount ?? next);
+  const royalty = (price * BigInt(rate)) / 10_000n;
+  if (royalty === 0n) return '';
+
+  const who = seller === player.address ? 'You receive' : 'The seller gets';
+  return ` ${who} ${money(price - royalty)}, and the studio ${money(royalty)}.`;
+}
+
 /** @param {Auction} auction */
 function auctionRow(auction) {
   const [best] = auction.bids;
@@ -363,19 +357,21 @@ function auctionRow(auction) {
     const label = `Sell for ${money(best.amount)}`;
     const sell = button(label, () => untilShown(sellCup(auction)), { value: best.link });
     const decline = endButton('Decline', auction);
-    return cupRow(auction.item, `${price}, ended. Press Sell to take it.`, sell, decline);
+    const text = `${price}, ended. Press Sell to take it.${describeRoyalty(auction)}`;
+    return cupRow(auction.item, text, sell, decline);
   }
 
   const end = clockTime(auction.ends);
   if (isSeller) {
-    const text = `${price}, until ${end}. Then press Sell here.`;
+    const text = `${price}, until ${end}. Then press Sell here.${describeRoyalty(auction)}`;
     return cupRow(auction.item, text, endButton('End the auction', auction));
   }
 
   /** @param {bigint} deposit */
   const bid = (deposit) => untilShown(player.bid(auction, deposit));
   const raise = spendButton('Bid', auction.next, bid, { value: auction.id });
-  return cupRow(auction.item, `${price}, until ${end}`, isLeading ? '' : raise);
+  const text = `${price}, until ${end}.${describeRoyalty(auction)}`;
+  return cupRow(auction.item, text, isLeading ? '' : raise);
 }
 
 /** @param {Auction} auction */
@@ -445,7 +441,7 @@ async function refreshOffers() {
 
 async function refreshWallet() {
   const { funds, requested, items } = await player.balance();
-  if (`${items}` !== `${cups}`) quotes.clear();
+  if (`${items}` !== `${cups}`) cupStates.clear();
   cups = items;
   holdings.funds = funds;
   balanceVersion = `${funds} ${requested}`;

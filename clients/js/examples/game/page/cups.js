@@ -1,10 +1,9 @@
-// What the page knows of cups: their cards from the game's node, and their fees from its server.
+// What the page knows of cups: their cards from the game's node, and their use from its server.
 import { element } from './dom.js';
 import { nameOf } from './kinds.js';
 import { readCards } from './nodes.js';
 import { config } from './wallet.js';
 
-/** @import { Quote } from '../fees.js' */
 /** @import { ItemCard } from './nodes.js' */
 
 const node = config.nodes[0].replace(/\/$/, '');
@@ -74,11 +73,6 @@ export class Answers {
   }
 }
 
-/** @param {Quote} quote */
-export function isSteady({ state }) {
-  return state !== 'notOwned' && state !== 'paying';
-}
-
 export const cards = new Answers(
   async (item) => (await readCards(config.nodes, [item]))[0],
   () => true,
@@ -114,8 +108,7 @@ export function describeCup(item, details, answer = cards.poll(item)) {
 }
 
 /**
- * Returns what a player must see before signing for a cup. The game's fee applies even if the card
- * does not name it.
+ * Returns what a player must see before signing for a cup.
  * @param {ItemCard} answer
  */
 export function termsOf({ card, terms_changed: termsChanged, appearance_changed: cardChanged }) {
@@ -123,7 +116,6 @@ export function termsOf({ card, terms_changed: termsChanged, appearance_changed:
   const day = (time) => new Date(time * 1000).toLocaleDateString();
   const lines = [
     card?.domain && `Card from ${card.domain}`,
-    !card?.terms?.includes(config.terms) && config.terms,
     card?.terms,
     termsChanged && `The studio changed the terms on ${day(termsChanged)}.`,
     cardChanged && `The studio changed this card on ${day(cardChanged)}.`,

@@ -1,4 +1,4 @@
-// The rules that the page and the server share: an item's name and card, and the game's fee.
+// The rules that the page and the server share: an item's name and card.
 
 /**
  * Returns an item's name without its issuer.
@@ -17,14 +17,4 @@ export function nameOf(item) {
 export function keyOf(name, keys) {
   const beginnings = [...name.matchAll(/-/g)].map(({ index }) => name.slice(0, index + 1));
   return [...beginnings, name].findLast((key) => keys.has(key));
-}
-
-/**
- * Returns the game's fee after a resale: `bps` basis points of the price, and at least `least`.
- * @param {bigint} price in base units
- * @param {{ bps: number, least: string }} [rule] by default no fee
- */
-export function gameFeeOf(price, { bps, least } = { bps: 0, least: '0' }) {
-  const share = (price * BigInt(bps)) / 10_000n;
-  return share > BigInt(least) ? share : BigInt(least);
 }

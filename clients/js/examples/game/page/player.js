@@ -1,4 +1,4 @@
-// What a player does with money: stake, buy, bid, sell, pay a fee and cash out. It needs no browser.
+// What a player does with money: stake, buy, bid, sell and cash out. It needs no browser.
 import {
   PARADOX_ERROR__CLIENT__CANNOT_PAY,
   PARADOX_ERROR__CLIENT__REFUSED,
@@ -143,21 +143,10 @@ export class Player {
 
   /**
    * @param {string} item
-   * @returns {Promise<import('../fees.js').Quote>}
+   * @returns {ReturnType<typeof import('../display.js').cupState>}
    */
-  quote(item) {
-    return this.post('quoteCup', { item });
-  }
-
-  /**
-   * Pays the game's fee that the player has seen, and brings the cup to the table.
-   * @param {string} item
-   * @param {import('../fees.js').Due} due
-   * @param {bigint} [deposit] the deposit that the player has seen
-   */
-  async payFee(item, { amount, since, key }, deposit) {
-    await this.#prepare(BigInt(amount), deposit, key ? { key, spare: [] } : undefined);
-    await this.post('useCup', { item, amount, since });
+  cupState(item) {
+    return this.post('cupState', { item });
   }
 
   /** @param {string} item */

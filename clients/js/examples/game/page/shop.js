@@ -1,19 +1,13 @@
 // Chooses the offers that a player sees: one for each card.
 import { feeOf, intentFromJson, mintOf, verifyIntent } from '@phantom-paradox/core';
 
-import { gameFeeOf, keyOf } from './kinds.js';
+import { keyOf } from './kinds.js';
 import { listOffers, readCards, readNodes } from './nodes.js';
 
 /** @import { OpenAsk } from '@phantom-paradox/client' */
 /** @import { ItemCard, Listed } from './nodes.js' */
 
-/**
- * @typedef {object} Cost
- * @property {bigint} gameFee what the buyer pays later to use the item
- * @property {bigint} total the price and the game's fee, with the network's fee on both
- *
- * @typedef {OpenAsk & Cost & ItemCard & { kind: string }} Offer
- */
+/** @typedef {OpenAsk & ItemCard & { kind: string, total: bigint }} Offer `total` has the fee. */
 
 export class Shop {
   #network;
@@ -52,7 +46,7 @@ export class Shop {
     const cheapest = new Map();
     for (const offer of listed) {
       const kind = this.#kindOf(offer.name);
-      const { total } = this.#costOf(offer);
+      const total = this.#totalOf(offer);
       const best = cheapest.get(kind);
       if (!best || total < best.total) cheapest.set(kind, { total, offers: [offer] });
       if (total === best?.total) best.offers.push(offer);
@@ -101,15 +95,9 @@ export class Shop {
     return keyOf(name, this.#catalogue.keys) ?? name.replace(/(\D)\d+$/, '$1');
   }
 
-  /**
-   * @param {Listed} offer
-   * @returns {Cost}
-   */
-  #costOf({ intent: { from, amount } }) {
-    const price = BigInt(amount);
-    const gameFee = from === this.#config.studio ? 0n : gameFeeOf(price, this.#config.gameFee);
-    const networkFees = feeOf(this.#network, price) + feeOf(this.#network, gameFee);
-    return { gameFee, total: price + gameFee + networkFees };
+  /** @param {Listed} offer */
+  #totalOf({ intent: { amount } }) {
+    return BigInt(amount) + feeOf(this.#network, BigInt(amount));
   }
 
   /**
@@ -126,6 +114,6 @@ export class Shop {
     const listed = equals[Math.floor(Math.random() * equals.length)];
     const ask = intentFromJson(this.#network, JSON.stringify(listed.intent));
     if (ask.kind !== 'ask') throw new Error('The node lists something that is not an offer.');
-    return { id: verifyIntent(this.#network, ask), ask, kind, ...this.#costOf(listed) };
+    return { id: verifyIntent(this.#network, ask), ask, kind, total: this.#totalOf(listed) };
   }
 }
