@@ -79,8 +79,8 @@ func TestABuyersOwnShareLowersWhatItsPurchaseNeeds(t *testing.T) {
 func TestARefusedResaleWaitsForTheIssuer(t *testing.T) {
 	k := newBazaar(t)
 
-	got := k.choose(k.sale(k.offer(k.ann, k.sword, 100), k.ben), SelectParams{}).Pending[1]
-	if want := (Subject{Wallet: k.studio}); got.Code != intent.AskMismatch || got.Awaits != want {
+	got := k.choose(k.sale(k.offer(k.ann, k.sword, 100), k.ben), SelectParams{}).Pending
+	if want := (Subject{Wallet: k.studio}); len(got) != 2 || got[1].Code != intent.AskMismatch || got[1].Awaits != want {
 		t.Errorf("got %+v, want the buy to await the issuer", got)
 	}
 }

@@ -66,7 +66,7 @@ func (e *Engine) loadShares(i int, shares []Share) {
 	}
 
 	e.shares = append(e.shares, list)
-	e.moves[i].shares = uint32(len(e.shares)) //nolint:gosec // Moves are numbered in 32 bits.
+	e.moves[i].shares = uint32(len(e.shares))
 }
 
 // leavesNothing reports whether shares take all of an amount.

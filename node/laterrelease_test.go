@@ -18,7 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// dialLater returns a client to which the first node shows some intents in version 6.
+// dialLater returns a client to which the first node shows some intents in version 8.
 func (c *cluster) dialLater(ids ...intent.ID) *client.Client {
 	node := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: c.nodes[0].api.Addr().String()})
 	node.Transport = &http.Transport{DisableKeepAlives: true}

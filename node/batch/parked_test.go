@@ -244,7 +244,8 @@ func TestAFundedWalletIsNotParked(t *testing.T) {
 				}
 
 				account := [2]intent.Key{i.From, *i.Mint}
-				if !queued[account] && i.Total()+i.Fee <= (stateGate{m.op}).Spendable(i.From, *i.Mint) && !slices.Contains(candidates, c) {
+				isCovered := i.Total()+i.Fee <= (stateGate{m.op}).Spendable(i.From, *i.Mint)
+				if !queued[account] && isCovered && !slices.Contains(candidates, c) {
 					t.Fatalf("the covered intent %d is left out, want it among the candidates", i.Nonce)
 				}
 				queued[account] = true
