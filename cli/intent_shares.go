@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/proof"
@@ -12,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // sharesField is the field of a refusal that concerns the shares of an intent.
@@ -19,7 +21,7 @@ const sharesField = "shares"
 
 // shareFlag is the flag of the commands that can divide a price.
 type shareFlag struct {
-	Share []string `sep:"none" help:"A wallet's part of the price: 10% or an amount. Up to three." placeholder:"WALLET=PART"`
+	Share []string `sep:"none" help:"A wallet's part of the price, as 10% or an amount." placeholder:"WALLET=PART"`
 }
 
 // divide takes the shares of the flag out of the price of a payment or an ask.
@@ -64,7 +66,8 @@ func (k *intentSubmitter) completeSplit(ctx context.Context, i *intent.Intent) (
 	if k.node == nil && i.IsSplit() && !k.net.Splits {
 		return nil, usererr.Advise(fmt.Errorf("%w, and the network file has an earlier one", client.ErrNoShares),
 			usererr.Command("if the network has adopted it, update the file", "network", "update"),
-			usererr.Command("otherwise its operators can adopt it", "network", "amend", "--network-version", "5"))
+			usererr.Command("otherwise its operators can adopt it", "network", "amend", "--network-version",
+				strconv.Itoa(network.SplitVersion)))
 	}
 
 	if k.node == nil {
@@ -128,7 +131,8 @@ func roleOfShare(item string, to intent.Key) string {
 // payeeFields returns a name and a value for each payee.
 func payeeFields(n *intent.Network, mint *intent.Key, payees []proof.Payee) (fields [][2]string) {
 	for _, p := range payees {
-		fields = append(fields, [2]string{p.Role, fmt.Sprintf("%s to %s", formatAmount(p.Amount, mintOf(n.Mints, mint)), p.To)})
+		amount := formatAmount(p.Amount, mintOf(n.Mints, mint))
+		fields = append(fields, [2]string{p.Role, fmt.Sprintf("%s to %s", amount, p.To)})
 	}
 
 	return fields

@@ -259,3 +259,35 @@ func (m *marketplace) testAuction(t *testing.T) {
 	bid = link(by(m.buyer, "bid", "place", lot, "30")...)
 	m.says(t, 2, []string{"the seller 28.5 TUSD", "too early"}, by(m.seller, "auction", "close", lot, bid)...)
 }
+
+func TestASummaryNamesEveryPayee(t *testing.T) {
+	t.Parallel()
+
+	mint, payee, platform, issuer := intent.Key{1}, intent.Key{2}, intent.Key{3}, intent.Key{4}
+	n := &intent.Network{Mints: []intent.Mint{{Mint: mint, Symbol: "GEM"}}}
+	shares := []intent.Share{{To: platform, Amount: 2}, {To: issuer, Amount: 5}}
+
+	for _, c := range []struct {
+		intent intent.Intent
+		want   [][2]string
+	}{
+		{
+			intent.Intent{Kind: intent.Pay, To: &payee, Mint: &mint, Amount: 8, Shares: shares[:1]},
+			[][2]string{{"pay", "10 GEM"}, {"payee", "8 GEM to " + payee.String()}, {"share", "2 GEM to " + platform.String()}},
+		},
+		{
+			intent.Intent{Kind: intent.Ask, Item: issuer.String() + "/axe", Mint: &mint, Amount: 100, Shares: shares},
+			[][2]string{{"ask", "100 GEM"}, {"you get", "93 GEM"}, {"royalty", "5 GEM to " + issuer.String()}},
+		},
+		{
+			intent.Intent{Kind: intent.Issue, Royalty: 250},
+			[][2]string{{"royalty", "2.5% of each resale, which nobody can change"}},
+		},
+	} {
+		for _, field := range c.want {
+			if got := briefFields(n, &c.intent); !slices.Contains(got, field) {
+				t.Errorf("got %q, want %q in it", got, field)
+			}
+		}
+	}
+}

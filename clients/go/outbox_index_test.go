@@ -92,7 +92,8 @@ func TestARefundIsFoundThatCouldNotBeReadWhenTheIndexWasBuilt(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if got, err := p.box.unlistedRefunds(refund{wallet: signed.From, memo: signed.Memo + " 2"}, nil, nonceKey{}); len(got) != 1 {
+	second := refund{wallet: signed.From, memo: signed.Memo + " 2"}
+	if got, err := p.box.unlistedRefunds(second, nil, nonceKey{}); len(got) != 1 {
 		t.Errorf("got %d refunds and %v, want 1", len(got), err)
 	}
 }

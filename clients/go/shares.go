@@ -29,7 +29,8 @@ type ReceivedShare struct {
 }
 
 // Shares yields the settled shares that a wallet has received of payments and sales, the newest first. Each is checked
-// by its signatures and its receipt, and the errors are those of [Client.Payments]. That none is left out is not proven.
+// by its signatures and its receipt, and the errors are those of [Client.Payments]. That none is left out is not
+// proven.
 func (c *Client) Shares(ctx context.Context, f *network.File, wallet intent.Key) iter.Seq2[*ReceivedShare, error] {
 	return c.SharesSince(ctx, f, wallet, time.Time{})
 }

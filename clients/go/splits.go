@@ -69,7 +69,8 @@ func (c *Client) checkSplitVersion(ctx context.Context, n *intent.Network) error
 		return fmt.Errorf("asking for the version of the network's rules: %w", err)
 	}
 
-	if slices.ContainsFunc(current.Amendments, func(a network.Adoption) bool { return a.Version >= network.SplitVersion }) {
+	adoptsShares := func(a network.Adoption) bool { return a.Version >= network.SplitVersion }
+	if slices.ContainsFunc(current.Amendments, adoptsShares) {
 		return nil
 	}
 
@@ -122,7 +123,8 @@ func canBePaid(w *Wallet, mint intent.Key) bool {
 // checkBudgetPayees returns [ErrShareNotInBudget] if the budget of a payment's key lacks the wallet of a share. A
 // budget that is about to change is left to the node.
 func checkBudgetPayees(pay *intent.Intent, w *Wallet) error {
-	if slices.ContainsFunc(w.PendingStandingSessions, func(s PendingStandingSession) bool { return s.Key == *pay.Signer }) {
+	isOfKey := func(s PendingStandingSession) bool { return s.Key == *pay.Signer }
+	if slices.ContainsFunc(w.PendingStandingSessions, isOfKey) {
 		return nil
 	}
 

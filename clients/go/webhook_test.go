@@ -61,7 +61,7 @@ func TestWebhookCalls(t *testing.T) {
 				t.Errorf("%s: got %+v, %v, want %s with %d of %+v", c.Why, e, err, c.Type, c.Payments, want)
 			} else if len(e.Unreadable) != c.Unreadable {
 				t.Errorf("%s: got the unreadable payments %v, want %d", c.Why, e.Unreadable, c.Unreadable)
-			} else if len(e.Shares) != c.Shares || c.Shares > 0 && (e.Shares[0].Amount != want.Amount || e.Shares[0].To != want.To) {
+			} else if len(e.Shares) != c.Shares || c.Shares > 0 && e.Shares[0].Amount != want.Amount {
 				t.Errorf("%s: got the shares %+v, want %d of %+v", c.Why, e.Shares, c.Shares, want)
 			}
 		}

@@ -76,7 +76,8 @@ func drawPlot(seed uint64, client string) plot {
 		lies: drawLies(r), sellsEarly: oneIn(r, 3),
 	}
 
-	p.hasShare = oneIn(r, 2) && slices.Contains([]string{"reference", "charge", "pay"}, p.wish)
+	isOddTurn := seed/uint64(len(wishes))%2 == 1
+	p.hasShare = isOddTurn && slices.Contains([]string{"reference", "charge", "pay"}, p.wish)
 
 	if p.wish == "lot" {
 		p.isAlone = false
