@@ -12,7 +12,7 @@ const damagedLink = "the link was cut short or changed on its way"
 
 // linkDamage matches an ampersand that was escaped for HTML, or the punctuation of a sentence after one of the terms.
 var linkDamage = regexp.MustCompile(
-	`&(amp(;|%3[Bb])|#38;)|[?&](amount|expires|memo|network|since)=[^&]*[.,;:!?)\]}>'"]$`)
+	`&(amp(;|%3[Bb])|#38;)|[?&](amount|expires|memo|network|share|since)=[^&]*[.,;:!?)\]}>'"]$`)
 
 // isDamaged reports whether a link was damaged on its way. Clients write the mint last, so most damage shows there.
 func isDamaged(n *intent.Network, query, mint string) bool {

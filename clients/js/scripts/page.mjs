@@ -25,6 +25,7 @@ export {
 } from '@phantom-paradox/core';
 export { refusesCluster, sendsItself } from '../packages/client/dist/clusters.js';
 export { findHolder } from '../packages/client/dist/holder.js';
+export { hasPayeesOf } from '../packages/client/dist/subscriptionlinks.js';
 export { maxProofBytes, proofSteps } from '@phantom-paradox/core/proof';
 export { encode } from 'uqr';
 `;

@@ -2,19 +2,22 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 
-import { parseSubscriptionLink, subscriptionBudget } from '@phantom-paradox/client';
+import {
+  createMemoryStore, createParadoxClient, parseSubscriptionLink, subscriptionBudget,
+} from '@phantom-paradox/client';
 import { createSubscriptions } from '@phantom-paradox/client/subscriptions';
 import { createKeypairSigner } from '@phantom-paradox/core';
 
 import { bounded, fill, fits, isIdle, press, sees, startStage, until } from './phone.js';
 
+const secret = 'the secret of the shop, which has 32 bytes';
 let stage, client, shop, merchant;
 
 before(async () => {
   stage = await startStage();
   ({ client } = stage);
   shop = await stage.counted('shop');
-  merchant = createSubscriptions(client, { secret: 'the secret of the shop, which has 32 bytes', to: shop.address, page: stage.address });
+  merchant = createSubscriptions(client, { secret, to: shop.address, page: stage.address });
 }, bounded);
 after(() => stage?.stop(), bounded);
 
@@ -165,6 +168,34 @@ describe('a subscription', () => {
     await press(other, 'End it');
     await sessionsOnce(customer, (listed) => listed.length === 0);
     await other.locator('#subscriptions').waitFor({ state: 'hidden' });
+  });
+
+  test('with a new share shows who gets what, needs a new approval, and pays both', bounded, async (t) => {
+    const [customer, platform] = await Promise.all([stage.counted('member'), stage.counted('platform')]);
+    const shared = { ...plan, label: 'Letters', shares: { [platform.address]: '10%' } };
+    const [plain, link] = [plan, shared].map((terms) => merchant.create('member', terms));
+    const first = subscriptionBudget(parseSubscriptionLink(client.network, plain));
+    await settles(client.setBudget({ signer: customer.signer, ...first }));
+    await sees(await stage.open(t, platform, link), '#subscribe-state', 'You receive a share');
+
+    const page = await stage.open(t, customer, link);
+    await sees(page, '#subscribe-state', 'You have this subscription on other terms');
+    await sees(page, '#subscribe-terms', `9 TUSD to${shop.address}1 TUSD to${platform.address}`);
+    await fits(page, 'subscribe-shares');
+    await press(page, 'Approve the new terms');
+    await sessionsOnce(customer, ([{ standing }]) => standing.payees.length === 2);
+    await sees(page, '#subscribe-title', 'Subscribed');
+
+    const want = await merchant.charge('member', shared, until());
+    assert.deepEqual([want.amount, want.shares], [9_000_000n, [{ to: platform.address, amount: 1_000_000n }]]);
+    await settles(want);
+    const nodes = [new URL(link).origin];
+    const lost = createParadoxClient({ nodes, network: client.file, store: createMemoryStore() });
+    const recovered = createSubscriptions(lost, { secret, to: shop.address });
+    assert.deepEqual(await recovered.charge('member', shared, until()), want, 'the answer after a lost outbox');
+
+    await page.getByRole('link', { name: 'Go to my wallet' }).click();
+    await sees(page, '#subscribed li', /10 TUSD each month to \S+ and \S+Letters/);
   });
 
   test('stays with its first wallet, and says so if its link was damaged', bounded, async (t) => {

@@ -14,6 +14,7 @@ from ._status import Status
 from .errors import EncodingError, NodeError, ProofError
 from .intent import Intent
 from .receipt import parse_header
+from .splitting import payees_of
 
 _MAX_PAGES = 1000  # of one search; a page has up to 200 intents of the wallet, and can be empty
 _MAX_LOOKBACK = 64  # stored payments that are read for a nonce; workers on PostgreSQL choose among the 32 lowest
@@ -163,7 +164,8 @@ class Recovery:
         if not is_own or (is_settled and not (status.header or status.confirmed)):
             raise ProofError(f"the node lists {status.id} as an intent of the subscription, and does not prove that")
 
-        is_payment = signed["kind"] == "pay" and signed["to"] == self.identity.to
+        # The same approval allows a payment of which the payee has only a share.
+        is_payment = signed["kind"] == "pay" and self.identity.to in payees_of(signed)
         return _Found(status, signed, Term.read(signed.get("memo", "")) if is_payment else None)
 
     @property
@@ -177,7 +179,7 @@ class Recovery:
     def _adopt(self, found: _Found) -> None:
         """Stores a payment under the next number. The outbox then knows the paid time, so it answers for the key."""
         outbox = self.client.outbox
-        self.identity.keep()
+        self.identity.check(found.signed)
         outbox._mark(found.signed)
 
         outbox._retrying(lambda: outbox._add_sent(found.status.id, found.signed, self._next_reference))

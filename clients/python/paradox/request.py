@@ -158,7 +158,7 @@ def _read_share(value: str, decimals: int) -> Share:
 
 
 # An ampersand that was escaped for HTML, or the punctuation of a sentence after one of the terms.
-_DAMAGE = re.compile(r"""&(amp(;|%3[Bb])|#38;)|[?&](amount|expires|memo|network|since)=[^&]*[.,;:!?)\]}>'"]\Z""")
+_DAMAGE = re.compile(r"""&(amp(;|%3[Bb])|#38;)|[?&](amount|expires|memo|network|share|since)=[^&]*[.,;:!?)\]}>'"]\Z""")
 
 
 def _is_damaged(network: Network, query: str, mint: str) -> bool:

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from typing import Any
 from unittest import mock
 
-from budget_world import FOUNDED, WithBudgets
+from budget_world import FOUNDED, WithBudgets, file_with_splits
 from lives.book import FILE, PLAYER, WALLET, Entry
 from lives.seeds import seeds
 from paradox import Charge, Client, IntentError, Keypair, Outbox, ParadoxError, Plan, Subscriptions, parse_network
@@ -22,6 +22,7 @@ from paradox._charges import Term, last_payment, next_term, term_of
 from paradox._periods import boundary
 from paradox.errors import NodeError, ProofError, ReferenceConflictError
 from paradox.intent import units
+from paradox.splitting import Share, payees_of, shares_of
 from stores import HOUR, POOLER, connection
 from test_paid_once import SUCCESSOR
 from test_vectors import load
@@ -47,6 +48,9 @@ def priced(amount: str, per: Any = "day", **more: Any) -> Plan:
 
 
 PLAN = priced("10")
+PLATFORM, REFERRER = (Keypair(bytes([seed]) * 32).address for seed in (20, 21))
+SHARED = priced("10", shares={PLATFORM: "10%"})
+BOTH = [PLAYER.address, PLATFORM]
 
 
 def key_of(link: str) -> str:
@@ -70,7 +74,7 @@ class Vectors(unittest.TestCase):
     def test_links(self) -> None:
         for case in filter(lambda case: case.get("written"), VECTORS["links"]["valid"]):
             shown = {"label": case.get("label"), "message": case.get("message"), "return_url": case.get("return")}
-            plan = priced(units(int(case["amount"]), 6), case["per"], **shown)
+            plan = priced(units(int(case["amount"]), 6), case["per"], shares=case.get("plan_shares"), **shown)
             self.assertEqual(self.merchant().create("customer 7", plan), case["link"])
 
     def test_payments(self) -> None:
@@ -107,6 +111,8 @@ class Vectors(unittest.TestCase):
         self.assertRaisesRegex(IntentError, "reference", self.merchant().create, " ", PLAN)
         self.assertRaisesRegex(IntentError, "per", self.merchant().create, 7, priced("1", "year"))
         self.assertRaisesRegex(IntentError, "amount", self.merchant().create, 7, priced("0"))
+        for shares in {PLATFORM: "100%"}, {key_of(self.merchant().create(7, PLAN)): "1"}:
+            self.assertRaisesRegex(IntentError, "shares", self.merchant().create, 7, priced("10", shares=shares))
         self.assertRaisesRegex(IntentError, "outbox", self.merchant().charge, 7, PLAN)
 
     def test_the_last_payment_takes_few_reads(self) -> None:
@@ -231,6 +237,73 @@ class Charges(WithBudgets):
         self.world.sleep(DAY)
         self.assertEqual(self.state(priced("20.01")), "waiting terms")
         self.want(10, 20, 4)
+
+    def test_a_subscription_renews_with_a_share_and_the_answer_has_what_the_merchant_gets(self) -> None:
+        self.approve(payees=BOTH)
+        self.assertRaisesRegex(IntentError, "network-version 5", self.charge, SHARED)
+        self.file, self.book.funds = file_with_splits(), 10**7
+        self.assertEqual((self.state(SHARED), self.world.sent(10), self.world.sent(9)), ("uncovered", 0, 0))
+
+        self.book.funds = 10**9
+        for _ in range(2):
+            paid = self.charge(SHARED)
+            self.assertEqual((paid.amount, paid.shares), (9 * 10**6, (Share(PLATFORM, 10**6),)))
+            self.assertEqual(self.charge(), paid)
+            self.world.sleep(DAY)
+        self.want(9, 9)
+
+    def test_other_payees_need_a_new_approval_and_another_percentage_does_not(self) -> None:
+        self.file = file_with_splits()
+        too_many = [*BOTH, REFERRER, WALLET.address, Keypair(bytes([22]) * 32).address]
+        self.approve(wallet=Keypair(bytes([8]) * 32), payees=too_many)
+        self.approve()
+        self.approve(wallet=Keypair(bytes([9]) * 32), payees=BOTH)
+        self.assertEqual(self.charge(SHARED), Charge("waiting", WALLET.address, "terms"))
+
+        self.approve(payees=BOTH)
+        for shares in None, {REFERRER: "10%"}, {PLATFORM: "10%", REFERRER: "10%"}:
+            self.assertEqual(self.state(priced("10", shares=shares)), "waiting terms", shares)
+        self.assertEqual(self.state(priced("10", shares={PLATFORM: "30%"})), "paid")
+        self.want(7)
+
+    def test_a_split_pays_a_raised_fee_of_its_whole_price(self) -> None:
+        self.file = file_with_splits()
+        self.approve(payees=BOTH)
+        newer = file_with_splits(self.raise_fee(100))
+        self.assertRaisesRegex(IntentError, "fee_raised", self.charge, SHARED)
+        self.file = newer
+        self.assertEqual((self.state(SHARED), self.book.payments()[0]["fee"]), ("paid", 10**5))
+        self.want(9)
+
+    def late_split(self) -> Charge:
+        """Makes a late payment with a share, and waits for the session's next period."""
+        self.file = file_with_splits()
+        self.approve(payees=BOTH)
+        self.world.sleep(16 * HOUR)
+        paid = self.charge(SHARED)
+        self.world.sleep(10 * HOUR)
+        return paid
+
+    def test_a_lost_outbox_finds_a_split_also_once_its_share_is_removed(self) -> None:
+        paid = self.late_split()
+        self.lose()
+        swapped = priced("10", shares={PLAYER.address: "90%"})
+        self.assertRaises(ReferenceConflictError, self.worker(to=PLATFORM).charge, "customer 7", swapped)
+
+        self.approve()
+        self.assertEqual(self.charge(), paid)
+        self.world.sleep(14 * HOUR)
+        self.assertEqual(self.charge().start, paid.until)
+        self.want(9, 10)
+
+    def test_a_worker_of_the_last_release_pays_nothing_for_the_time_of_a_split(self) -> None:
+        self.late_split()
+        for payees in BOTH, [PLAYER.address]:
+            self.approve(payees=payees)
+            old = self.old.Subscriptions(self.start(self.old, json.dumps(FOUNDED)), secret=SECRET, to=PLAYER.address)
+            with contextlib.suppress(self.old.ParadoxError):
+                old.charge("customer 7", self.old.Plan("USDC", "10", "day"))
+        self.want(9)
 
     def test_other_terms_are_not_charged(self) -> None:
         self.approve("10.09")
@@ -517,7 +590,17 @@ class Charges(WithBudgets):
 
     def live(self, draw: random.Random) -> None:
         per, length = draw.choice([("day", DAY), ("week", 7 * DAY), ("month", 31 * DAY)])
-        plans, backups = [priced("10", per)], [self.backup()]
+        divisions = [{}, {PLATFORM: "10%"}, {PLATFORM: "33.33%"}, {PLATFORM: "1", REFERRER: "2.5%"}]
+        self.file = file_with_splits()
+        plans, backups = [priced("10", per, shares=draw.choice(divisions))], [self.backup()]
+
+        def approve() -> None:  # The limit alone would allow two payments in a period.
+            self.approve("30", period=per, payees=[PLAYER.address, *plans[-1].shares])
+
+        def divide_anew() -> None:
+            plans.append(priced(plans[-1].amount, per, shares=draw.choice(divisions)))
+            if draw.random() < 0.7:
+                approve()
 
         def charge() -> None:
             terms = {self.start()._id(i): term_of(i) for i in self.book.payments()}
@@ -525,6 +608,9 @@ class Charges(WithBudgets):
             answer = self.charge(draw.choice(plans[-2:]))
             if covering:
                 self.assertEqual([answer.id], covering, f"got {answer}, want the payment for the present")
+            if answer.state == "paid":
+                signed = self.book.entries[answer.id].signed
+                self.assertEqual((answer.amount, answer.shares), (payees_of(signed)[PLAYER.address], shares_of(signed)))
 
         def crash() -> None:
             with mock.patch.object(self.node, "post", side_effect=SystemExit), contextlib.suppress(SystemExit):
@@ -532,7 +618,7 @@ class Charges(WithBudgets):
 
         def approve_anew() -> None:
             self.revoke(self.key)
-            self.approve("30", period=per)
+            approve()
 
         def race() -> None:
             with self.before_post(charge):
@@ -543,16 +629,16 @@ class Charges(WithBudgets):
             self.place = self.backup()
 
         steps = [
-            *[charge] * 6, crash, race, approve_anew, self.lose, restore,
+            *[charge] * 6, crash, race, approve_anew, divide_anew, self.lose, restore,
             *[lambda: self.world.sleep(int(length * draw.choice([0.0001, 0.04, 0.3, 0.7, 1, 1, 1.03, 2.4])))] * 4,
             lambda: backups.append(self.backup()),
             lambda: self.revoke(self.key),
-            lambda: plans.append(priced(draw.choice(["4", "10", "14", "40"]), per)),
+            lambda: plans.append(priced(draw.choice(["4", "10", "14", "40"]), per, shares=plans[-1].shares)),
             lambda: setattr(self.book, "funds", draw.choice([0, 10**9, 10**9])),
             lambda: setattr(self.node, "fault", draw.choice(["", "", "loses requests", "loses answers", "is full"])),
-            lambda: setattr(self, "file", self.raise_fee()),
+            lambda: setattr(self, "file", file_with_splits(self.raise_fee())),
         ]  # fmt: skip
-        self.approve("30", period=per)  # The limit alone would allow two payments in a period.
+        approve()
         for step in draw.choices(steps, k=80):
             with contextlib.suppress(IntentError, OSError):
                 step()
@@ -560,7 +646,7 @@ class Charges(WithBudgets):
         self.node.fault, self.book.funds = "", 10**9
         approve_anew()
         self.world.sleep(HOUR)
-        self.assertEqual(self.state(plans[0]), "paid")
+        self.assertEqual(self.state(priced("10", per, shares=plans[-1].shares)), "paid")
         self.check_no_overlap()
         for payment in self.book.payments():
             term = term_of(payment)

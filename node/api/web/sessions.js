@@ -8,7 +8,9 @@ import { attempt, onSubmit } from "./notice.js";
 import { changeSession } from "./sessionform.js";
 import { describeTogether, onSessions, refreshSessions, revoke, sessions, tokensOf } from "./sessionstate.js";
 import { endSubscription, nameOf } from "./subscribed.js";
-import { asSubscription, describeLimit, describeNext, describePayees, describeShortfall, mostOf, now } from "./terms.js";
+import {
+  asSubscription, describeLimit, describeNext, describePayees, describeShortfall, listPayees, mostOf, now, payeesOf,
+} from "./terms.js";
 import { dateOf } from "./time.js";
 
 /** @import { PendingSession, Session } from "./paradox.js" */
@@ -67,13 +69,14 @@ function drawSubscription(session) {
   if (subscription === undefined) return [];
 
   const { key, mint, used, standing: { start = 0 } = {} } = session;
-  const { to, amount, per, ends } = subscription;
-  const name = nameOf(key, to);
-  const title = make("b", "", `${money(amount, mint)} each ${per} to ${short(to)}`);
+  const { amount, per, ends } = subscription;
+  const payees = payeesOf(subscription);
+  const name = nameOf(key, payees);
+  const title = make("b", "", `${money(amount, mint)} each ${per} to ${listPayees(payees)}`);
   const most = `It can take at most ${describeLimit(session)} with fees, and ${money(mostOf(session, { start, used }), mint)} until it ends on ${dateOf(ends)}.`;
   const lines = session.revoke ? ["You have ended it. The network is about to confirm that."] : [describeNext(subscription), describeShortfall(subscription, mint), most, describeTogether(key)];
 
-  const end = button("End it", (pressed) => attempt(pressed, () => endSubscription(key, to)));
+  const end = button("End it", (pressed) => attempt(pressed, () => endSubscription(key, payees)));
   const row = drawRow(key, title, lines, [end]);
   if (name) title.after(make("span", "", make("q", "", make("bdi", "", name))));
   return [row];

@@ -3,16 +3,18 @@
 import { connected, onState, readState, signer, state } from "./account.js";
 import { onActivity } from "./activity.js";
 import { drawHeading, drawReturn } from "./bill.js";
-import { buttonAt, say, short, showRows } from "./controls.js";
+import { buttonAt, say, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { describeReceiveOnly, isClosing, refuseReceiveOnly } from "./entry.js";
 import { client, money, storageKey } from "./network.js";
 import { attempt, explainLink } from "./notice.js";
-import { findHolder, parseSubscriptionLink, subscriptionBudget, subscriptionTerm } from "./paradox.js";
+import {
+  dividePrice, findHolder, hasPayeesOf, parseSubscriptionLink, sharesVersion, subscriptionBudget, subscriptionTerm,
+} from "./paradox.js";
 import { quote } from "./quote.js";
 import { describeTogether, liveOf, onSessions, readSessions, revoke, sessions, setBudget } from "./sessionstate.js";
 import { endSubscription, keepName } from "./subscribed.js";
-import { asSubscription, describeNext, describeShortfall, describeTerms, now } from "./terms.js";
+import { asSubscription, describeNext, describeShortfall, describeTerms, listPayees, now, payeesOf } from "./terms.js";
 import { dateOf } from "./time.js";
 import { depositAndPay, explainTopUp, topUpOf } from "./topup.js";
 import { onVault } from "./vault.js";
@@ -47,16 +49,29 @@ const holders = new WeakMap();
 /** Returns the mint of the subscription that is shown, if there is one. */
 export const subscribedMint = () => current?.mint;
 
+/** @param {Link} link */
+const payeesOfLink = ({ to, shares = {} }) => [to, ...Object.keys(shares)];
+
+/** @param {Link} link */
+const describeLink = (link) => `${money(link.amount, link.mint)} each ${link.per} to ${listPayees(payeesOfLink(link))}`;
+
+/**
+ * Reports whether a session is a subscription to the merchant of a link, on any terms.
+ * @param {Link} link
+ * @param {Session | undefined} session
+ */
+const isToMerchant = ({ to }, session) => payeesOf(session && asSubscription(session)).includes(to);
+
 /**
  * Returns what the connected account can do with a link.
  * @param {Link} link
  * @returns {Stage}
  */
 function stageOf(link, among = sessions) {
-  const { to, key, mint, per, maxVolume } = link;
+  const { key, mint, per, maxVolume } = link;
   const holder = holders.get(link);
   if (signer === undefined) return { name: "visitor" };
-  if (signer.address === to || signer.address === key) return { name: "own" };
+  if ([key, ...payeesOfLink(link)].includes(signer.address)) return { name: "own" };
   if (among === undefined || state === undefined || holder === undefined) return { name: "checking" };
 
   const live = liveOf(among, key);
@@ -67,7 +82,7 @@ function stageOf(link, among = sessions) {
   if (session === undefined) return { name: "new" };
   if (session.mint !== mint || session.standing?.period !== per) return { name: "conflict", session };
 
-  const isSame = asSubscription(session)?.to === to && session.maxVolume === maxVolume;
+  const isSame = isToMerchant(link, session) && hasPayeesOf(session, link) && session.maxVolume === maxVolume;
   return { name: isSame ? "active" : "change", session };
 }
 
@@ -88,7 +103,8 @@ const orderOf = ({ key, amount, mint }) => ({ name: `${storageKey("subscription"
 function describeSession(session) {
   const subscription = asSubscription(session);
   if (subscription === undefined) return `a session that can pay ${describeTerms(session)}`;
-  return `${money(subscription.amount, session.mint)} each ${subscription.per} to ${short(subscription.to)}`;
+  const { amount, per } = subscription;
+  return `${money(amount, session.mint)} each ${per} to ${listPayees(payeesOf(subscription))}`;
 }
 
 /**
@@ -98,12 +114,14 @@ function describeSession(session) {
  */
 function describeStage(link, { name, session }) {
   const subscription = session && asSubscription(session);
-  const isOther = subscription?.to !== link.to;
+  const isOther = !isToMerchant(link, session);
   const rule = "The payee takes each payment from your balance without asking you again. You can end it at any time.";
   return {
     visitor: rule,
     new: rule,
-    own: "This is your own link. Send it to the customer.",
+    own: link.shares?.[signer?.address ?? ""]
+      ? "You receive a share of this subscription, so another wallet must approve it."
+      : "This is your own link. Send it to the customer.",
     checking: "Checking whether you have subscribed…",
     taken: "Another wallet has approved this link first, and the link stays with that wallet. "
       + "Ask the merchant for a link of your own.",
@@ -118,12 +136,29 @@ function describeStage(link, { name, session }) {
 }
 
 /**
+ * Returns the rows that say who gets what of the price.
+ * @param {Link} link
+ * @returns {[string, string, string?][]}
+ */
+function describeParts(link) {
+  const { to, mint } = link;
+  const { rest, shares } = dividePrice(client.network, link);
+  if (shares.length === 0) return [["To", to, "mono"]];
+
+  return [
+    ...[{ to, amount: rest }, ...shares].map((part) =>
+      /** @type {[string, string, string]} */ ([`${money(part.amount, mint)} to`, part.to, "mono"])),
+    ["Shares", "The merchant can change these parts, but cannot add a wallet or exceed the limit below."],
+  ];
+}
+
+/**
  * Shows the terms, and beside them those that the key has now if they differ.
  * @param {Link} link
  * @param {Stage} stage
  */
 function drawTerms(link, stage) {
-  const { to, mint, amount, per, maxVolume, message } = link;
+  const { mint, amount, per, maxVolume, message } = link;
   const { name, session } = stage;
   const { ends, periods } = termOf(link, stage);
   const { fee, balance } = quote(amount, mint);
@@ -131,9 +166,9 @@ function drawTerms(link, stage) {
   /** @type {[string, string, string?][]} */
   const facts = message === undefined ? [] : [["For", message]];
   if (session && (name === "change" || name === "conflict")) {
-    facts.push(["You now have", describeSession(session)], ["You would have", `${money(amount, mint)} each ${per} to ${short(to)}`]);
+    facts.push(["You now have", describeSession(session)], ["You would have", describeLink(link)]);
   }
-  facts.push(["To", to, "mono"], ["Network fee", `${money(fee, mint)} per charge`]);
+  facts.push(...describeParts(link), ["Network fee", `${money(fee, mint)} per charge`]);
   facts.push(["At most", `${money(maxVolume, mint)} each ${per}, even if the fee rises`]);
 
   if (session && (name === "active" || name === "ending")) {
@@ -172,7 +207,7 @@ async function readHolder(link) {
  * @param {bigint} topUp
  */
 async function approve(link, shown, topUp) {
-  const { to, key, mint, amount, per, label = "" } = link;
+  const { to, key, mint, label = "" } = link;
   const { address } = connected();
   await Promise.all([readState(), readHolder(link)]);
   if (stageOf(link).name === "taken") return;
@@ -180,7 +215,7 @@ async function approve(link, shown, topUp) {
 
   const pay = async () => {
     if (link !== current || signer?.address !== address) return;
-    await setBudget({ ...subscriptionBudget(link), key, mint }, shown, `Subscribe for ${money(amount, mint)} each ${per} to ${short(to)}`);
+    await setBudget({ ...subscriptionBudget(link), key, mint }, shown, `Subscribe for ${describeLink(link)}`);
     if (label && signer?.address === address) keepName({ key, to, label });
   };
   const stage = async () => {
@@ -249,20 +284,20 @@ function draw() {
   say(at("subscribe-state"), describeStage(link, stage));
   drawTerms(link, stage);
 
-  const isOwn = session !== undefined && asSubscription(session)?.to === link.to;
+  const isOwn = isToMerchant(link, session);
   const canEnd = name === "active" || name === "conflict" || ((name === "change" || name === "taken") && isOwn);
-  const end = () => (isOwn ? endSubscription(link.key, link.to) : revoke(link.key));
+  const end = () => (isOwn ? endSubscription(link.key, [link.to]) : revoke(link.key));
   drawButton("subscribe-approve", labelOf(link, stage, topUp), () => approve(link, session, topUp));
   drawButton("subscribe-end", canEnd ? (isOwn ? "End the subscription" : "End the earlier session") : "", end);
   say(at("subscribe-together"), canEnd ? describeTogether(link.key) : "");
   at("subscribe-apps").hidden = signer !== undefined;
 }
 
-/** @param {unknown} error */
-function drawInvalid(error) {
+/** @param {string} why */
+function drawInvalid(why) {
   document.body.dataset.checkout = "invalid";
   say(at("subscribe-title"), "This link cannot be used");
-  say(at("subscribe-state"), explainLink(error));
+  say(at("subscribe-state"), why);
 }
 
 /** Shows the subscription of the page's address, if it has one. The checkout has just cleared what the two share. */
@@ -272,7 +307,13 @@ function open() {
   try {
     current = parseSubscriptionLink(client.network, location.hash);
   } catch (error) {
-    drawInvalid(error);
+    drawInvalid(explainLink(error));
+    return;
+  }
+
+  if (current?.shares && client.file.version < sharesVersion) {
+    current = undefined;
+    drawInvalid("This subscription has several payees, which the network does not support yet. Tell the merchant.");
     return;
   }
 

@@ -1,8 +1,8 @@
 // What the link and the list of a subscription share: its name, which only this browser keeps, and its end.
 import { connected } from "./account.js";
-import { short } from "./controls.js";
 import { storageKey } from "./network.js";
 import { revoke } from "./sessionstate.js";
+import { listPayees } from "./terms.js";
 
 /** @typedef {{ key: string, to: string, label: string }} Named */
 
@@ -26,13 +26,14 @@ export function keepName({ key, to, label }) {
 /**
  * Returns the label of a subscription's link, or "" if it was approved elsewhere.
  * @param {string} key
- * @param {string} to
+ * @param {readonly string[]} payees
  */
-export const nameOf = (key, to) => read().find((named) => named.key === key && named.to === to)?.label ?? "";
+export const nameOf = (key, payees) =>
+  read().find((named) => named.key === key && payees.includes(named.to))?.label ?? "";
 
 /**
  * Ends a subscription.
  * @param {string} key
- * @param {string} to
+ * @param {readonly string[]} payees
  */
-export const endSubscription = (key, to) => revoke(key, `End the subscription to ${short(to)}`);
+export const endSubscription = (key, payees) => revoke(key, `End the subscription to ${listPayees(payees)}`);

@@ -56,6 +56,18 @@ export function mostOf({ maxVolume, expires, standing }, { start, used } = { sta
 export const asSubscription = (session) => (session.expires > now() ? subscriptionOf(client.network, session) : undefined);
 
 /**
+ * Returns the wallets that a subscription can pay, or none if there is no subscription.
+ * @param {{ to: string, payees?: readonly string[] } | undefined} subscription
+ */
+export const payeesOf = (subscription) => (subscription ? subscription.payees ?? [subscription.to] : []);
+
+/**
+ * Returns some payees in short, such as "A, B, and C".
+ * @param {readonly string[]} payees
+ */
+export const listPayees = (payees) => new Intl.ListFormat("en").format(payees.map(short));
+
+/**
  * Returns when a subscription can next be charged, as a sentence.
  * @param {{ next?: number, ends: number }} subscription
  */

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import * as core from '@phantom-paradox/core';
 
 import { json, network } from './fake.js';
-import { plan, secret, setup, stranger } from './merchant.js';
+import { plan, platform, secret, setup, sharedPlan, shop, stranger } from './merchant.js';
 
 const conflict = { code: core.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT };
 const incomplete = { code: core.PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE };
@@ -67,6 +67,27 @@ export const outboxScenarios = {
     moveTo('2027-03-20T01:00:00');
     await lost.charge('customer 7', plan);
     assert.deepEqual(books(), [...twoMonths, '10 03-20 04-20']);
+  },
+
+  async 'a lost outbox and a backup find a split, also once its share is removed'(storeOf) {
+    const { approve, charge, worker, moveTo, books } = setup(storeOf());
+    const empty = storeOf();
+    const [stale, lost] = [worker(undefined, storeOf()), worker(undefined, empty)];
+    await approve(sharedPlan);
+    await charge(sharedPlan);
+    await stale.charge('customer 7', sharedPlan);
+    moveTo('2027-02-20T00:00:00');
+    const want = await worker().charge('customer 7', sharedPlan);
+
+    moveTo('2027-03-05T00:00:00'); // The key has spent nothing in this period.
+    const swapped = worker(undefined, empty, { to: platform.address });
+    await assert.rejects(swapped.charge('customer 7', { ...plan, shares: { [shop.address]: '90%' } }), conflict);
+    await approve();
+    assert.deepEqual([await stale.charge('customer 7', plan), await lost.charge('customer 7', plan)], [want, want]);
+
+    moveTo('2027-03-20T01:00:00');
+    await lost.charge('customer 7', plan);
+    assert.deepEqual(books(), ['9+1 01-01 02-01', '9+1 02-20 03-20', '10 03-20 04-20']);
   },
 
   async 'a backup finds the payment that it lacks, also where older heights are deleted'(storeOf) {

@@ -1,6 +1,6 @@
 // A node that enforces standing sessions and a fee by a clock that the test moves.
 import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
-import { intentId, parseNetworkFile, periodAt } from '@phantom-paradox/core';
+import { intentId, parseNetworkFile, periodAt, totalOf } from '@phantom-paradox/core';
 
 import { fakeClock, file, fileText, json, mint, network, receiptOf } from './fake.js';
 import { Ledger } from './ledger.js';
@@ -15,6 +15,9 @@ export function fileAt(bps) {
 }
 
 const pageSize = 4;
+
+/** @param {object} intent */
+const priceOf = (intent) => (intent.kind === 'pay' ? totalOf(intent) : intent.amount ?? 0n);
 
 class StandingLedger extends Ledger {
   /** The sessions of all wallets. */
@@ -49,14 +52,16 @@ class StandingLedger extends Ledger {
   }
 
   refusalOf(intent) {
-    const { kind, from, signer, to, amount = 0n, fee = 0n, replaces } = intent;
+    const { kind, from, signer, to, shares = [], fee = 0n, replaces } = intent;
+    const amount = priceOf(intent);
     const session = this.sessionOf(from, signer ?? to);
     if (intent.expires <= this.now) return 'expired';
     if (fee < (amount * this.leastFee) / 10_000n && kind !== 'ask') return 'fee_raised';
     if (kind === 'session' && session?.nonce !== replaces) return session ? 'session_exists' : 'session_expired';
     if (signer === undefined) return undefined;
     if (session === undefined) return 'unknown_session';
-    if (kind === 'pay' && session.payees?.includes(to) === false) return 'action_not_allowed';
+    const isListed = (payee) => session.payees?.includes(payee.to) ?? true;
+    if (kind === 'pay' && ![intent, ...shares].every(isListed)) return 'action_not_allowed';
     return kind === 'pay' && session.used + amount + fee > session.max_volume ? 'over_budget' : undefined;
   }
 
@@ -72,7 +77,8 @@ class StandingLedger extends Ledger {
   }
 
   settle(id) {
-    const { kind, from, signer, to, amount, fee = 0n, ...intent } = this.intents.get(id);
+    const { kind, from, signer, to, fee = 0n, ...intent } = this.intents.get(id);
+    const amount = priceOf(this.intents.get(id));
     if (kind === 'pay' && amount + fee > (this.balances.get(from) ?? this.funds)) {
       this.states.set(id, { state: 'pending', pending: { code: 'uncovered', detail: 'no funds' } });
       return;
@@ -107,9 +113,11 @@ class StandingLedger extends Ledger {
     const [kind, since, after] = [query.get('kind'), Number(query.get('since')), Number(query.get('after'))];
     const rows = [...this.intents]
       .filter(([, i]) => (kind === 'session' ? i.to : i.from) === key && (kind ?? i.kind) === i.kind)
-      .map(([id, { memo, signer, nonce }]) => {
+      .filter(([, { shares }]) => shares === undefined || query.has('v')) // A real node hides fewer lists without it.
+      .flatMap(([id, { memo, signer, nonce, shares = [] }]) => {
         const { state, accepted } = this.states.get(id);
-        return { id, memo, signer, nonce, state, height: accepted?.height };
+        const row = { id, memo, signer, nonce, state, height: accepted?.height };
+        return [row, ...shares.map(() => ({ ...row, leg: 'share' }))];
       });
     const settled = rows
       .filter(({ state, height }) => state === 'settled' && height >= this.first && this.times.get(height) >= since)

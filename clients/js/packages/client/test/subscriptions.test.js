@@ -14,10 +14,11 @@ import * as core from '@phantom-paradox/core';
 
 import { load, unhex } from '../../core/test/vectors.js';
 import { graceOf, memoOf, nextPaidTime } from '../dist/subscriptions/payments.js';
-import { network } from './fake.js';
+import { file, network, signerOf } from './fake.js';
 import { seeds } from './lives/seeds.js';
-import { customer, plan, secret, setup, shop, stranger, vectors } from './merchant.js';
+import { customer, plan, platform, referrer, secret, setup, sharedPlan, shop, stranger, vectors } from './merchant.js';
 import { outboxScenarios } from './recoveries.js';
+import { fileWith } from './splits.js';
 import { fileAt, standingWorld } from './standing.js';
 
 test('vectors: keys, limits and links', () => {
@@ -31,11 +32,17 @@ test('vectors: keys, limits and links', () => {
     assert.equal(BigInt(price) + core.highestFeeOf({ feeBps: BigInt(bps) }, BigInt(price)), BigInt(limit));
   }
 
-  for (const { why, link, written, amount, per, label, message, return: returnUrl } of valid) {
+  for (const { why, link, written, amount, per, label, message, return: returnUrl, ...row } of valid) {
     const got = parseSubscriptionLink(ofVectors, link);
     assert.deepEqual([got.to, got.key, got.amount, got.per, got.label, got.message, got.returnUrl], [to, key, BigInt(amount), per, label, message, returnUrl], why);
+
+    const { rest, shares } = core.dividePrice(ofVectors, got);
+    const parts = [`${rest}`, shares.map((share) => ({ to: share.to, amount: `${share.amount}` }))];
+    assert.deepEqual(parts, [row.rest ?? amount, row.shares ?? []], why);
     if (written) {
-      assert.equal(createSubscriptions(client, { secret, to, page }).create('customer 7', { ...got, id: 'news' }).replace(network.hash, ofVectors.hash), link);
+      const terms = { ...got, id: 'news', shares: row.plan_shares };
+      const made = createSubscriptions(client, { secret, to, page }).create('customer 7', terms);
+      assert.equal(made.replace(network.hash, ofVectors.hash), link);
     }
   }
   for (const { why, link } of invalid) {
@@ -192,6 +199,81 @@ test('a new price applies from the next unpaid period, and a higher one only onc
   moveTo('2027-04-01T00:00:00');
   await charge(cheap);
   assert.deepEqual(books(), ['10 01-01 02-01', '10 02-01 03-01', '25 03-01 04-01', '4 04-01 05-01']);
+});
+
+test('a subscription renews with a share, and the answer has what the merchant gets', async () => {
+  const { approve, charge, worker, moveTo, books, ledger } = setup();
+  await approve(sharedPlan);
+  assert.equal(ledger.sessions[0].max_volume, 10_100_000n, 'the limit');
+  ledger.funds = 10_000_000n; // It covers the merchant's part, but not the price with its fee.
+  assert.deepEqual([await charge(sharedPlan), ledger.intents.size], ['uncovered', 1]);
+
+  ledger.funds = 100_000_000n;
+  for (const month of ['01', '02']) {
+    moveTo(`2027-${month}-01T00:00:00`);
+    for (const terms of [sharedPlan, plan]) {
+      const { amount, shares } = await worker().charge('customer 7', terms);
+      assert.deepEqual([amount, shares], [9_000_000n, [{ to: platform.address, amount: 1_000_000n }]]);
+    }
+  }
+  assert.deepEqual(books(), ['9+1 01-01 02-01', '9+1 02-01 03-01']);
+});
+
+test('other payees need a new approval, and another percentage does not', async () => {
+  const { approve, charge, moveTo, books } = setup();
+  const planWith = (...shares) => ({ ...plan, shares: shares.map(([{ address }, part]) => [address, part]) });
+  await approve();
+  await approve(sharedPlan, stranger);
+  assert.equal(await charge(sharedPlan), 'waiting terms', 'the link must stay with its first wallet');
+  await charge();
+  await approve(sharedPlan);
+  assert.equal(await charge(sharedPlan), 'paid 10000000 2027-02-01');
+
+  moveTo('2027-02-01T00:00:00');
+  for (const other of [plan, planWith([referrer, '10%']), planWith([platform, '10%'], [referrer, '10%'])]) {
+    assert.equal(await charge(other), 'waiting terms');
+  }
+  await charge(planWith([platform, '30%']));
+  await approve();
+  moveTo('2027-03-01T00:00:00');
+  await charge();
+  assert.deepEqual(books(), ['10 01-01 02-01', '7+3 02-01 03-01', '10 03-01 04-01']);
+});
+
+test('a subscription has up to four payees, for a page and as the first approval', async () => {
+  const { client, approve, charge, linkOf } = setup();
+  const others = [platform, referrer, signerOf('author')].map(({ address }) => address);
+  const terms = { ...plan, shares: others.map((wallet) => [wallet, '1']) };
+  const tooMany = [shop.address, ...others, customer.address];
+  await client.setBudget({ signer: stranger, ...subscriptionBudget(linkOf()), payees: tooMany });
+  await approve(terms);
+  assert.equal(await charge(terms), 'paid 7000000 2027-02-01');
+
+  const listed = async ({ address }) => subscriptionOf(network, (await client.sessions(address))[0]);
+  const { amount, payees } = await listed(customer);
+  assert.deepEqual([amount, payees.toSorted()], [10_000_000n, [shop.address, ...others].sort()]);
+  assert.equal(await listed(stranger), undefined);
+});
+
+test('two workers that divide the price differently pay once, and report that payment', async () => {
+  const { approve, worker, ledger } = setup();
+  await approve({ ...sharedPlan, amount: '50' });
+  const plans = [sharedPlan, { ...plan, amount: '12', shares: { [platform.address]: '3' } }];
+  const answers = await Promise.all(plans.map((terms) => worker().charge('customer 7', terms)));
+  const paid = ledger.settled('pay').map(({ shares }) => shares);
+  assert.deepEqual(answers.map(({ shares }) => [shares]), [paid, paid]);
+});
+
+test('a split is signed again for a raised fee, and not at all on a network without shares', async () => {
+  const { approve, worker, ledger, store, books } = setup();
+  await approve(sharedPlan);
+  await assert.rejects(worker(file).charge('customer 7', sharedPlan), /--network-version 5/);
+  assert.deepEqual(await store.list(), []);
+
+  ledger.leastFee = 100n;
+  await assert.rejects(worker().charge('customer 7', sharedPlan), /fee_raised/);
+  await worker(fileWith({ height: 2, time: file.time, fee_bps: 100, notice: 8000 })).charge('customer 7', sharedPlan);
+  assert.deepEqual([books(), ledger.settled('pay')[0].fee], [['9+1 01-01 02-01'], 100_000n]);
 });
 
 test('a payment cannot settle in the next period', async () => {

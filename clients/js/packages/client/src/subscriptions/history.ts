@@ -1,5 +1,5 @@
 // The payments of a subscription in its customer's history. A row is only a node's word, so each one is verified.
-import { signingKey } from '@phantom-paradox/core';
+import { shareOf, signingKey } from '@phantom-paradox/core';
 import type { IntentId, Key, PayIntent, SignedIntent } from '@phantom-paradox/core';
 
 import { behindError } from '../behind.js';
@@ -8,7 +8,7 @@ import type { Inquiry } from '../bidstatus.js';
 import { searchHistories } from '../histories.js';
 import { incompleteError, readIncomplete } from '../incomplete.js';
 import type { Answer } from '../json.js';
-import { pages } from '../pages.js';
+import { historyPages } from '../pages.js';
 import { fetchStatus } from '../status.js';
 import type { IntentStatus } from '../status.js';
 import type { SubscriptionLink } from '../subscriptionlinks.js';
@@ -114,9 +114,9 @@ export class History {
 
   /** Yields the pages of the wallet's history, and throws if they do not end or their node is behind. */
   private async* pages(filter: Record<string, string>, only: string, signal?: AbortSignal): AsyncGenerator<Answer> {
-    const path = `/api/wallets/${this.wallet}/history`;
+    const query = new URLSearchParams(filter);
     let page: Answer | undefined;
-    for await (page of pages(this.inquiry.nodes, path, new URLSearchParams(filter), signal, { only, most: maxPages })) {
+    for await (page of historyPages(this.inquiry.nodes, this.wallet, query, signal, { only, most: maxPages })) {
       if (page.isBehind) {
         throw behindError(page.node);
       }
@@ -151,9 +151,10 @@ export class History {
     return { ...status, intent };
   }
 
+  /** Returns an intent as a payment, also if the payee has only a share of it. The same approval allows both. */
   private paymentIn(status: Shown): FoundPayment | undefined {
     const { intent } = status;
-    if (intent.kind !== 'pay' || intent.to !== this.plan.to) {
+    if (intent.kind !== 'pay' || (intent.to !== this.plan.to && shareOf(intent, this.plan.to) === 0n)) {
       return undefined;
     }
 

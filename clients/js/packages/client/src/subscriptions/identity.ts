@@ -43,7 +43,7 @@ export class Identity {
   }
 
   /** Throws if the reference stands for another subscription. If the key has a payment, it stores the identity. */
-  async check(last: StoredPayment | undefined): Promise<void> {
+  async check(last: Pick<StoredPayment, 'intent'> | undefined): Promise<void> {
     if (last !== undefined && last.intent.to !== this.subscriber.to) {
       throw await this.conflict(this.subscriber.key.address, `with the payee ${last.intent.to}`);
     }

@@ -115,7 +115,7 @@ export class Recovery {
   private async adopt(payment: FoundPayment): Promise<void> {
     const { network, store, shared, marks } = this.inquiry.settings;
     const { intent, status } = payment;
-    await this.identity.keep();
+    await this.identity.check(payment);
     await marks?.mark(this.known.wallet, this.plan.key);
 
     const wish = wishOf({ ...intent, time: payment });
