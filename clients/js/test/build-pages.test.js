@@ -53,7 +53,7 @@ const followed = {
 };
 
 test('each page of docs/build is followed', () => {
-  assert.deepEqual(readdirSync(pages).sort(), [...Object.keys(followed), 'agents.md', 'game.md', 'servers.md', 'studio.md', 'subscriptions.md', 'x402.md'].sort());
+  assert.deepEqual(readdirSync(pages).sort(), [...Object.keys(followed), 'agents.md', 'game.md', 'marketplace.md', 'servers.md', 'studio.md', 'subscriptions.md', 'x402.md'].sort());
 });
 
 test('a page names each file that the reader has to save', () => {
@@ -72,12 +72,29 @@ for (const [page, check] of Object.entries(followed)) {
   test(`docs/build/${page}`, bounded, async () => { await check(await follow(page)); });
 }
 
-test('docs/build/subscriptions.md, from an empty folder', bounded, async () => {
+/** @param {string} name Stops what runs, and follows a page in an empty folder. */
+async function followAlone (name) {
   for (const { stop } of running.splice(0)) await stop();
-  const cwd = join(directory, 'subscriptions');
+  const cwd = join(directory, name);
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), '{}'); // or npm installs into the directory above
-  const said = await follow('subscriptions.md', cwd);
+  return follow(`${name}.md`, cwd);
+}
+
+test('docs/build/marketplace.md, from an empty folder', bounded, async () => {
+  const said = await followAlone('marketplace');
+  assert.match(said, /wallet#split:\w+\?amount=10&memo=order\+1&network=\w+&share=\w+:1&/, said);
+  assert.match(said, /order 1 is paid by bafkrei[^]*\b109 TUSD[^]*\b101 TUSD[^]*order 2 is unpaid/, said);
+  assert.match(said, /the seller has refunded 9 TUSD\n\w+ still holds 1 TUSD\n/, said);
+  assert.match(said, /the platform has refunded 1 TUSD\n\w+ still holds 0 TUSD\n/, said);
+  assert.match(said, /kind: buy[^]*\nTUSD +1 TUSD /, `want the studio's royalty:\n${said}`);
+
+  // The platform has 100, with 5 of the wrong payment, 2 of the resale and 1 by the budget, less its refund's fee.
+  assert.match(said, /\b107\.999 TUSD/, said);
+});
+
+test('docs/build/subscriptions.md, from an empty folder', bounded, async () => {
+  const said = await followAlone('subscriptions');
 
   const periods = new Set(said.match(/^paid, serve until .*/gm)).size;
   assert.match(said, /wallet#subscribe:.*\nwaiting\n[^]*\nended\n/, said);
