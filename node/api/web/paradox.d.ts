@@ -18,6 +18,7 @@ export {
 } from '../../../clients/js/packages/core/dist/index.js';
 export { refusesCluster, sendsItself } from '../../../clients/js/packages/client/dist/clusters.js';
 export { findHolder } from '../../../clients/js/packages/client/dist/holder.js';
+export { hasPayeesOf } from '../../../clients/js/packages/client/dist/subscriptionlinks.js';
 export { maxProofBytes, proofSteps } from '../../../clients/js/packages/core/dist/proof/index.js';
 export { encode } from '../../../clients/js/node_modules/uqr/dist/index.mjs';
 export type {

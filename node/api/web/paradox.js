@@ -7463,7 +7463,7 @@ function givesEachPart(network, request, payment) {
   const { rest, shares: shares2 } = dividePrice(network, request);
   return payment.amount >= rest && shares2.every(({ to, amount }) => shareOf(payment, to) >= amount);
 }
-var damage = /&(amp(;|%3[Bb])|#38;)|[?&](amount|expires|key|memo|network|per|since)=[^&]*[.,;:!?)\]}>'"]$/;
+var damage = /&(amp(;|%3[Bb])|#38;)|[?&](amount|expires|key|memo|network|per|share|since)=[^&]*[.,;:!?)\]}>'"]$/;
 function isDamaged({ mints }, query, given = "") {
   const alike = mints.filter(({ mint }) => mint.startsWith(given) || given.startsWith(mint));
   return damage.test(query) || alike.length > 0 && alike.every(({ mint }) => mint !== given);
@@ -14936,13 +14936,16 @@ function checked(wallet2, account, message, signed, signature) {
 }
 
 // packages/client/dist/subscriptionlinks.js
+var subscriptionPayees = ({ to, shares: shares2 = {} }) => [to, ...Object.keys(shares2)];
+var hasPayeesOfPlan = (payees2) => payees2.length > 0 && payees2.length <= 1 + maxShares;
 function checkPlan(network, payee, key, plan) {
-  const { mint, per, label, message, returnUrl } = plan;
-  const { amount, ...checked3 } = checkRequest(network, { to: payee, mint, amount: plan.amount, label, message, returnUrl });
+  const { mint, shares: shares2, per, label, message, returnUrl } = plan;
+  const request = { to: payee, mint, amount: plan.amount, shares: shares2, label, message, returnUrl };
+  const { amount, ...checked3 } = checkRequest(network, request);
   if (amount === void 0 || !periods.includes(per)) {
     throw invalid3("a subscription needs an amount, and minute, hour, day, week or month as per");
   }
-  if (key === "" || parseKey(key) === checked3.to) {
+  if (key === "" || subscriptionPayees(checked3).includes(parseKey(key))) {
     throw invalid3("a subscription needs a key of its own");
   }
   return { ...checked3, key, amount, per, maxVolume: amount + highestFeeOf(network, amount) };
@@ -14952,24 +14955,34 @@ function parseSubscriptionLink(network, link) {
   if (parts === void 0) {
     return void 0;
   }
-  const { get, to, ...plan } = parts;
-  return checkPlan(network, to, get("key") ?? "", { ...plan, amount: get("amount"), per: get("per") });
+  const { get, shareValues, ...named } = parts;
+  const priced = { ...named, amount: get("amount") };
+  const plan = { ...priced, ...parseShares(network, priced, shareValues), per: get("per") };
+  return checkPlan(network, named.to, get("key") ?? "", plan);
 }
-function subscriptionBudget({ to, key, mint, per, maxVolume }) {
-  return { key, mint, maxVolume, period: per, payees: [to], subscription: true };
+function subscriptionBudget(link) {
+  const { key, mint, per, maxVolume } = link;
+  return { key, mint, maxVolume, period: per, payees: subscriptionPayees(link), subscription: true };
+}
+function hasPayeesOf({ standing: standing2 }, link) {
+  return [...standing2?.payees ?? []].sort().join() === subscriptionPayees(link).sort().join();
 }
 function subscriptionTerm(per, now, start = now) {
   const ends2 = lastBoundary(per, start, now) - 1;
   return { ends: ends2, periods: periodAt(per, start, ends2).index - periodAt(per, start, now).index + 1 };
 }
 function subscriptionOf(network, { standing: standing2, maxVolume, used, expires }) {
-  const per = standing2?.period;
-  if (per === void 0 || standing2?.payees.length !== 1 || periodAt(per, standing2.start, expires).end !== expires + 1) {
+  if (standing2?.period === void 0 || !hasPayeesOfPlan(standing2.payees)) {
+    return void 0;
+  }
+  const { period: per, start, payees: payees2, renews } = standing2;
+  if (periodAt(per, start, expires).end !== expires + 1) {
     return void 0;
   }
   const whole2 = 10000n;
   const amount = ((maxVolume + 1n) * whole2 - 1n) / (whole2 + highestFeeOf(network, whole2));
-  return { to: standing2.payees[0], amount, per, maxVolume, next: used > 0n ? standing2.renews : void 0, ends: expires };
+  const next = used > 0n ? renews : void 0;
+  return { to: payees2[0], ...payees2.length > 1 && { payees: payees2 }, amount, per, maxVolume, next, ends: expires };
 }
 
 // packages/client/dist/subscriptions/customer.js
@@ -14991,7 +15004,8 @@ async function findApproval({ settings, nodes, signal }, { key, to }) {
       continue;
     }
     const { intent: opening, accepted: { header: header2, height } } = status;
-    if (opening?.kind === "session" && opening.to === key && opening.payees?.join() === to) {
+    const payees2 = opening?.kind === "session" && opening.to === key && opening.payees || [];
+    if (payees2.includes(to) && hasPayeesOfPlan(payees2)) {
       return { wallet: opening.from, since: Number(header2.time), height };
     }
   }
@@ -16182,6 +16196,7 @@ export {
   formatDecimal,
   formatPercentage,
   formatRequestLink,
+  hasPayeesOf,
   isOnCurve,
   isParadoxError,
   maxProofBytes,
