@@ -6,13 +6,17 @@ import unittest
 from typing import Any
 from unittest import mock
 
+import httpx
 from paradox import Keypair, intent
 from paradox.errors import IntentError
 from paradox.network import NetworkFile
 from paradox.splitting import Share, shares_of, split_price
 from paradox.x402 import PaymentError
 from paradox.x402._splits import extra_of, split_of
-from paradox.x402._wire import Payment, final_of, read_final
+from paradox.x402._wire import Payment, decode_header, encode_header, final_of, read_final
+from x402 import x402Client
+from x402.http.clients.httpx import PaymentError as UpstreamError
+from x402.http.clients.httpx import x402AsyncTransport
 from x402_market import Market
 
 SEED = int(os.environ.get("SEED", "1"))
@@ -63,6 +67,34 @@ class Shares(Market):
             final = read_final(network, ceiling, due, signature)
             want = tuple((to, n * due // most) for to, n in split.shares if n * due >= most)
             self.assertEqual(final and (final.price, shares_of(final.intent)), (due, want))
+
+    def paying_only(self, pay_to: str, spelling: str = "payTo") -> httpx.AsyncClient:
+        """Returns a client whose policy checks only `payTo`, and to which the seller spells that field in some way."""
+        async def respelt(request: httpx.Request) -> httpx.Response:
+            response = await self._pass(request)
+            if required := decode_header(response.headers.get("payment-required")):
+                for offer in required["accepts"]:
+                    offer[spelling] = offer.pop("payTo")
+                response.headers["payment-required"] = encode_header(required)
+            return response
+
+        schemes = x402Client().register(self.payer.network, self.payer.scheme)
+        schemes.register_policy(lambda _, offers: [offer for offer in offers if offer.pay_to == pay_to])
+        transport = x402AsyncTransport(schemes, self.payer.transport(httpx.MockTransport(respelt)))
+        return httpx.AsyncClient(transport=transport, base_url="http://shop.test")
+
+    async def test_a_policy_that_checks_only_pay_to_lets_no_share_through(self) -> None:
+        shop, other = self.network.pay_to, self.client.file.fields["fee_owner"]
+        self.open_shop(shares={other: "99%"})
+
+        for spelling, reason in ("payTo", "filtered out by policies"), ("pay_to", "have not seen in payTo"):
+            with self.assertRaisesRegex(UpstreamError, reason):
+                await self.paying_only(shop, spelling).post("/exact")
+        self.assertEqual(self.payments, [])
+
+        for paying in self.paying_only(f"{shop}+{other}"), self.paying:
+            self.assertEqual((await paying.post("/exact")).status_code, 200)
+        self.assertEqual([payment["accepted"]["payTo"] for payment in self.payments], [shop, shop])
 
     async def test_a_seller_does_not_start_with_shares_that_cannot_be_paid(self) -> None:
         self.assertRaisesRegex(ValueError, f"{PLATFORM} has no entry", self.open_shop, shares={PLATFORM: "10%"})

@@ -16,6 +16,7 @@ from ..signature import Keypair
 from ._calls import Calls
 from ._delivery import Delivery, Records, close_left, copy_of, public_url
 from ._link import Link
+from ._payees import show_payees, with_all_payees, with_main_payee
 from ._purchases import REFERENCE_HEADER, Purchase, Purchases, check_reference
 from ._references import Reference, References
 from ._store import Store
@@ -42,8 +43,13 @@ class _Scheme:
     def create_payment_payload(self, requirements: PaymentRequirements) -> dict[str, Any]:
         if (approved := self._approved.get()) is None:
             raise PaymentError("transport_missing", WITHOUT_TRANSPORT)
+
+        shown = requirements.model_dump(by_alias=True, exclude_none=True)
+        if shown != with_all_payees(shown):
+            raise PaymentError("invalid_offer", "the offer has payees that upstream's policies have not seen in payTo")
+
         secret = secrets.token_urlsafe(32)
-        approved[secret] = requirements.model_dump(by_alias=True, exclude_none=True)
+        approved[secret] = with_main_payee(shown)
         return {"secret": secret}
 
 
@@ -165,7 +171,9 @@ class _Transport(httpx.AsyncBaseTransport):
         self._payer, self._inner = payer, inner
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
-        return await self._payer._handle(ToolTransport() if is_tool_call(request) else self._inner, request)
+        response = await self._payer._handle(ToolTransport() if is_tool_call(request) else self._inner, request)
+        show_payees(self._payer.network, response)
+        return response
 
     async def aclose(self) -> None:
         if tasks := self._payer._calls.tasks:

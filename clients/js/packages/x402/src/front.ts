@@ -9,6 +9,7 @@ import { longestTimeout } from './calls.js';
 import type { Calls } from './calls.js';
 import { Askers } from './delivery.js';
 import type { Link } from './link.js';
+import { withAllPayees, withMainPayee, withSellersOffer } from './payees.js';
 import { referenceHeader, referenceOf } from './purchases.js';
 import type { Order, References } from './references.js';
 import { PaymentError, decodeHeader, encodeHeader, networkName, withoutLongEcho } from './wire.js';
@@ -32,7 +33,8 @@ function withPayment(request: Request, header: string): Request {
 }
 
 /** Returns a request with its payment in a form that proxies and servers accept. */
-const shortened = (request: Request): Request => withPayment(request, withoutLongEcho(request.headers.get('payment-signature')!));
+const shortened = (request: Request): Request =>
+  withPayment(request, withoutLongEcho(withSellersOffer(request.headers.get('payment-signature')!)));
 
 /** Front is what upstream calls: first the fetch that meets an offer, then the scheme, and then the fetch with the payment. */
 export class Front {
@@ -56,7 +58,12 @@ export class Front {
   }
 
   /** Returns the payload for an offer. The scheme sees no request, so a payer that takes references leaves the signature to its fetch. */
-  async pay(offer: PaymentRequirements): Promise<Record<string, unknown>> {
+  async pay(shown: PaymentRequirements): Promise<Record<string, unknown>> {
+    if (shown.payTo !== withAllPayees(shown).payTo) {
+      throw new PaymentError('invalid_offer', "the offer has payees that upstream's policies have not seen in payTo");
+    }
+
+    const offer = withMainPayee(shown);
     this.offers = this.recent(this.offers);
     const met = this.offers.findIndex(({ realm }) => realm === offer.extra?.['realm']);
     if (met < 0) {

@@ -5,7 +5,8 @@ import { test } from 'node:test';
 
 import { createMemoryStore } from '@phantom-paradox/client';
 import { createPayIntent, intentId, networkOf, signIntent, totalOf } from '@phantom-paradox/core';
-import { createMemorySellerStore, createSeller } from '@phantom-paradox/x402';
+import { createMemorySellerStore, createPayer, createSeller } from '@phantom-paradox/x402';
+import { wrapFetchWithPayment, x402Client } from '@x402/fetch';
 
 import { file, mint, signerOf } from '../../client/test/fake.js';
 import { finalsOf, readFinal } from '../dist/bills.js';
@@ -13,6 +14,7 @@ import { Calls } from '../dist/calls.js';
 import { Link } from '../dist/link.js';
 import { Sales } from '../dist/sales.js';
 import { sharesIn, withSplits } from '../dist/splits.js';
+import { encodeHeader } from '../dist/wire.js';
 
 const { SEED = '1' } = process.env;
 const [payer, shop, platform, referrer] = ['payer', 'shop', 'platform', 'referrer'].map(signerOf);
@@ -118,4 +120,29 @@ test('a network without shares gets no signature and no run for them', async () 
 
   const sale = { ...await paymentOf(1000n, commission, Number(await link.time.now())), request: '' };
   await assert.rejects(new Sales(link, createMemorySellerStore()).begin(sale, offer), /no shares or royalties yet/);
+});
+
+test('a policy that checks only payTo lets no share through', async () => {
+  // This network has no shares, so an offer that the policy lets through fails next, with another error.
+  const config = configOf(4, []);
+  const url = 'http://shop.test/';
+
+  /** @type {(input: unknown) => Promise<Response>} */
+  const fetch = async (input) => (Object(input).url === url ? new Response('', offering) : config.fetch(input));
+  const { network: name, scheme, fetch: ofPayer } = createPayer({
+    ...config, fetch, signer: payer, store: createMemoryStore(),
+  });
+
+  const extra = { splits: [{ payTo: platform.address, amount: '999' }], realm: 'A'.repeat(22) };
+  const offer = { ...offerWith(extra), network: name };
+  const required = encodeHeader({ x402Version: 2, resource: { url }, accepts: [offer] });
+  const offering = { status: 402, headers: { 'payment-required': required } };
+
+  /** @type {(allows: (payTo: string) => boolean) => Promise<Response>} */
+  const buy = (allows) => wrapFetchWithPayment(ofPayer, new x402Client().register(name, scheme).setSpendControls(false)
+    .registerPolicy((_, offers) => offers.filter(({ payTo }) => allows(payTo))))(url);
+
+  await assert.rejects(buy((payTo) => payTo === shop.address), /filtered out by policies/);
+  await assert.rejects(buy((payTo) => payTo === `${shop.address}+${platform.address}`), /rules have none/);
+  await assert.rejects(scheme.createPaymentPayload(2, offer), /have not seen in payTo/);
 });

@@ -3,6 +3,7 @@ import { networkOf } from '@phantom-paradox/core';
 import type { Key } from '@phantom-paradox/core';
 import type { PaymentRequirements } from '@x402/core/types';
 
+import { withMainPayee } from '../payees.js';
 import { sharesIn } from '../splits.js';
 import type { Account } from './account.js';
 import type { Config, Listing } from './config.js';
@@ -16,7 +17,7 @@ const nodeTimeout = 15_000;
 export async function checkShares(
   offer: PaymentRequirements, { name }: Listing, config: Config, account: Account,
 ): Promise<void> {
-  const wallets = sharesIn(networkOf(config.network), offer).map(({ to }) => to);
+  const wallets = sharesIn(networkOf(config.network), withMainPayee(offer)).map(({ to }) => to);
   if (wallets.length === 0) {
     return;
   }

@@ -3,6 +3,7 @@ import { networkOf } from '@phantom-paradox/core';
 import type { PaymentRequirements } from '@x402/core/types';
 
 import { isBaseUnits } from '../bills.js';
+import { withMainPayee } from '../payees.js';
 import { networkName } from '../wire.js';
 import type { Config, Listing } from './config.js';
 import { money } from './texts.js';
@@ -12,7 +13,7 @@ export function objectionTo(offer: PaymentRequirements, { name, payee }: Listing
   if (offer.network !== networkName(networkOf(network))) {
     return `${name} wants to be paid on another network than this wallet's.`;
   }
-  if (offer.payTo !== payee) {
+  if (withMainPayee(offer).payTo !== payee) { // `checkShares` checks the other payees.
     return `${name} wants to be paid at another address than the one that the wallet's owner has listed.`;
   }
   if (offer.asset !== mint.mint || !isBaseUnits(offer.amount)) {
