@@ -8,7 +8,7 @@ from ._fees import fee_at
 from ._node import NO_ANSWER, reading_answer
 from ._sender import Sender
 from ._shares import MAX_ROYALTY, as_field, issuer_of, shares_of
-from .errors import NodeError
+from .errors import IntentError, NodeError
 from .intent import Intent, deposited_item
 from .splitting import Shares, split_ask
 
@@ -24,6 +24,14 @@ def with_shares(client: Sender, ask: Intent, shares: Shares | None, reference: s
     decimals = client.network.mint(ask["mint"]).decimals
     split = split_ask(ask["amount"], ask["from"], ask["item"], shares, decimals, _royalty(client, ask, reference))
     return ask | {"shares": as_field(split.shares)}
+
+
+def require_entries(client: Sender, issuer: str) -> None:
+    """Raises IntentError unless an issuer can be paid in every mint."""
+    if missing := [mint.symbol for mint in client.network.mints if not _can_be_paid(client, issuer, mint.mint)]:
+        commands = " and ".join(f"`paradox wallet open {issuer} {symbol}`" for symbol in missing)
+        cause = "needs an entry of the issuer in every mint, since a resale in any other would pay it nothing"
+        raise IntentError("no_entry", "royalty", f"{cause}. Run {commands}")
 
 
 def _royalty(client: Sender, ask: Intent, reference: str) -> int:

@@ -116,6 +116,15 @@ class Paying(WithSplits):
             self.assertRaisesRegex(IntentError, "paradox network amend --network-version 5", call)
         self.assertEqual(client.outbox.attempts("order 7"), [])
 
+    def test_a_royalty_needs_an_entry_of_the_issuer(self) -> None:
+        issue = {"kind": "issue", "from": STUDIO.address, "to": WALLET.address, "item": SWORD, "royalty": 500}
+        client = self.elsewhere()
+        advice = f"Run `paradox wallet open {STUDIO.address} GEM`$"
+        self.assertRaisesRegex(IntentError, advice, client.sign, STUDIO, issue)
+
+        self.node.issuer_entries = tuple({"mint": m.mint, "number": 3, "requested": "0"} for m in client.network.mints)
+        self.assertEqual(client.sign(STUDIO, issue)["royalty"], 500)
+
     def test_other_shares_are_a_conflict_and_equal_ones_a_repeat(self) -> None:
         first = self.split(self.start())
         self.assertEqual(self.split(self.start(), {PLATFORM.address: "1"}).id, first.id)
@@ -280,6 +289,22 @@ class Refunds(WithSplits):
 
         self.lose()
         self.assertTrue(self.refund(PLATFORM).resumed)
+
+    def test_a_key_with_a_share_refunds_that_share_by_default(self) -> None:
+        client = self.start()
+        made = client.wait(client.refund(PLATFORM, self.order, "0.6", reference="a"))
+        self.assertEqual(self.refunded(), [(PLATFORM.address, 600_000)])
+
+        self.node.prune()
+        self.assertEqual(client.refund(PLATFORM, self.order, "0.6", reference="a").id, made.id)
+
+    def test_a_share_for_a_session_key_does_not_change_the_wallet_that_it_refunds_for(self) -> None:
+        client = self.start()
+        budget = client.set_budget(PLAYER, PLATFORM.address, "USDC", "20", period="day", payees=[WALLET.address])
+        client.wait_for_session(budget)
+
+        client.refund(PLATFORM, self.order)
+        self.assertEqual(self.refunded(), [(PLAYER.address, 9_000_000)])
 
     def test_a_payee_cannot_refund_more_than_its_part(self) -> None:
         self.assertRaisesRegex(RefundError, "more than the 1 USDC", self.refund, PLATFORM, "1.5", "a")

@@ -4,8 +4,9 @@ import contextlib
 import io
 import json
 import re
+import time
 
-from paradox import IntentError, verify_proof
+from paradox import IntentError, Keypair, verify_proof
 from test_budgets_live import examples
 from test_live import DEADLINE, OnANetwork
 
@@ -13,11 +14,22 @@ from test_live import DEADLINE, OnANetwork
 class Marketplace(OnANetwork):
     flags = ("--members", "1", "--observers", "0")
 
+    def open_entry(self, key: Keypair, mint: str) -> None:
+        """Opens a wallet's second entry, and waits until the network has counted it."""
+        self.paradox("wallet", "open", key.address, mint, "--key", self.home / "buyer.json", "--yes")
+
+        end = time.monotonic() + DEADLINE
+        while mint not in self.client.balances(key.address):
+            self.assertLess(time.monotonic(), end, "the entry is not counted")
+            time.sleep(0.2)
+
     def test_every_payee_gets_and_counts_its_own_part(self) -> None:
         c = self.client
         buyer, seller, platform, studio = (self.wallet(name, 50) for name in ("buyer", "seller", "platform", "studio"))
         sword = f"{studio.address}/sword"
         wish = {"kind": "issue", "from": studio.address, "to": seller.address, "item": sword, "royalty": 500}
+        self.assertRaisesRegex(IntentError, "paradox wallet open", c.sign, studio, wish)
+        self.open_entry(studio, "GEM")
         issue = c.sign(studio, wish)
         c.submit(issue)
 
