@@ -1294,3 +1294,18 @@ test('a forced withdrawal voids a sale, whether a confirmation or only a receipt
   await assert.rejects(buyer.fetch(`${url}/upto/a`, job), { code: 'paid_without_answer', id });
   assert.deepEqual([new Set(buyer.seen.map(({ payload }) => payload.intent.sig)).size, (await buyer.payer.purchase('job')).id], [1, id]);
 });
+
+test('a payer whose policy allows every payee buys a call with a share', async () => {
+  const payees = [till.signer.address, net.file.feeOwner];
+  const { url, runs } = await shop({ shares: { [net.file.feeOwner]: '99%' } });
+  const { signer } = await walletFor(1);
+  const payer = createPayer({ ...config, signer, store: createMemoryStore(), dollars: ['TUSD'] });
+  const buy = (allowed) => {
+    const isAllowed = ({ payTo }) => payTo.split('+').every((payee) => allowed.includes(payee));
+    const upstream = new x402Client().register(payer.network, payer.scheme);
+    return wrapFetchWithPayment(payer.fetch, upstream.registerPolicy((_, all) => all.filter(isAllowed)))(`${url}/a`);
+  };
+
+  await assert.rejects(buy([till.signer.address]), /filtered out by policies/);
+  assert.deepEqual([(await buy(payees)).status, runs], [200, ['/a']]);
+});
