@@ -16,7 +16,7 @@ from .intent import Intent
 from .receipt import parse_header
 
 _MAX_PAGES = 1000  # of one search; a page has up to 200 intents of the wallet, and can be empty
-_MAX_LOOKBACK = 64  # stored payments that are read for a nonce; workers on PostgreSQL choose among the 32 lowest
+_MAX_LOOKBACK = WINDOW  # stored payments that are read for a nonce; one that stays unused keeps so many in view
 _LONGEST_TERM = 33 * 86_400  # no payment is for a longer time: a month of 31 days and its grace
 
 type _Json = dict[str, Any]

@@ -493,6 +493,21 @@ class Charges(WithBudgets):
         self.assertEqual(self.state(), "paid")
         self.want(10, 10)
 
+    def test_the_nonce_of_a_much_older_payment_does_not_make_the_outbox_look_outdated(self) -> None:
+        self.approve()
+        merchant = self.worker()
+        merchant.charge("customer 7", PLAN)
+        self.file = self.raise_fee()
+        for _ in range(65):
+            self.world.sleep(DAY)
+            self.assertRaisesRegex(IntentError, "fee_raised", merchant.charge, "customer 7", PLAN)
+
+        self.world.sleep(DAY)
+        self.revoke(self.key)
+        self.approve()
+        self.node.prune()
+        self.assertEqual(self.state(), "paid")
+
     def test_a_successor_needs_a_new_reference(self) -> None:
         self.approve()
         self.charge()

@@ -322,6 +322,23 @@ test('a lost outbox pays nothing if the node has deleted the first approval and 
   assert.deepEqual(books(), ['10 01-01 02-01']);
 });
 
+test('the nonce of a much older payment does not make the outbox look outdated', async () => {
+  const { approve, worker, clock, ledger } = setup();
+  const [merchant, daily] = [worker(), { ...plan, per: 'day' }];
+  await approve(daily);
+  await merchant.charge('customer 7', daily);
+  ledger.leastFee = 100n;
+  for (let day = 0; day < 65; day++) {
+    clock.time += 86_400_000;
+    await assert.rejects(merchant.charge('customer 7', daily), /fee_raised/);
+  }
+
+  clock.time += 86_400_000;
+  await approve(daily);
+  ledger.first = ledger.height + 1;
+  assert.equal((await worker(fileAt(100)).charge('customer 7', daily)).state, 'paid');
+});
+
 test('a call that finds no payment and makes none stores nothing', async () => {
   const { approve, charge, store, ledger } = setup();
   assert.equal(await charge(), 'waiting approval');

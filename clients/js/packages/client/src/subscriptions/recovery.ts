@@ -13,8 +13,8 @@ import type { Identity } from './identity.js';
 import { referenceOf, storedPayment, wishOf } from './payments.js';
 import type { StoredPayment } from './payments.js';
 
-// How many stored payments are read for a nonce. Workers on PostgreSQL choose among the 32 lowest free ones.
-const maxLookback = 64;
+// How many stored payments are read for a nonce. One that stays unused keeps up to a window of later ones in view.
+const maxLookback = 1024;
 
 // No payment is for a longer time, in seconds: a month of 31 days and its grace.
 const longestTerm = 33 * 86_400;
