@@ -124,7 +124,7 @@ func (n *payingNetwork) testStatedRange(t *testing.T) {
 		{totals}, {totals, "--json"}, {totals, "--csv=-"}, {totals, "--csv=-", "--json"},
 		{totals, "--csv", filepath.Join(n.dir, "january.csv")},
 		{totals, "--csv", filepath.Join(n.dir, "january-json.csv"), "--json"},
-		{}, {"--json"}, {"--csv=-"},
+		{}, {"--json"}, {"--csv=-"}, {"--csv=-", "--json"},
 	} {
 		args := append([]string{"history", "--since=2020-01-01", "--until=2020-01-31"}, form...)
 		n.says(t, 0, []string{january}, args...)
