@@ -37,8 +37,8 @@ func (walletDelegateCmd) Help() string {
 and cannot sign a text (a multisig, a passkey wallet, a treasury) can let a key pay for it. The key signs for the wallet as with a session:
 paradox pay … --from WALLET --key FILE. It replaces what the key was permitted before in this mint.
 
-A delegation has no payees, so the command refuses a key for which a node lists a budget in this mint. If no node
-answers, it cannot tell, and replaces such a budget. The limit 0 always works, and ends a budget too.`
+A delegation has no payees, so the command refuses a key that has a budget in this mint. It needs a synced node to
+check that, except for a program's address, which cannot set a budget. The limit 0 needs no node, and ends a budget.`
 }
 
 func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -14,7 +15,8 @@ import (
 )
 
 // The vault knows nothing of budgets, so the commands ask a node before a transaction that would strand or widen one.
-// They continue if no node answers, because nobody may depend on a node to use the vault.
+// A closing continues if no synced node answers, because the way out of the vault must not depend on a node.
+// A delegation fails then, because it is of no use without the network.
 
 // A nodeAnswer is what a node says of a wallet.
 type nodeAnswer struct {
@@ -53,22 +55,33 @@ func (t *vaultClient) askNode(ctx context.Context, at nodeAddress, who intent.Ke
 // askForBudgets is askNode for a command that can do without the answer. Without one, it returns an empty wallet.
 func (t *vaultClient) askForBudgets(ctx context.Context, at nodeAddress, who intent.Key) *nodeAnswer {
 	has, err := t.askNode(ctx, at, who)
-	if err == nil {
+	if err == nil && has.isSynced {
 		return has
 	}
 
-	if !t.a.json {
-		t.a.note("No node has answered, so the wallet's budgets were not checked. --node URL names a node.\n")
-	}
+	t.a.note("No synced node has answered, so the wallet's budgets were not checked. --node URL names a node.\n")
 
 	return &nodeAnswer{Wallet: &client.Wallet{}}
 }
 
-// checkDelegation refuses a delegation that would replace a budget, because the key could then pay anyone.
+// checkDelegation refuses a delegation that may replace a budget, because the key could then pay anyone.
 func (t *vaultClient) checkDelegation(
 	ctx context.Context, at nodeAddress, owner, key intent.Key, m intent.Mint,
 ) error {
-	live := budgets.Live(t.askForBudgets(ctx, at, owner).Wallet, t.a.now())
+	if !intent.OnCurve(owner) { // A program's address cannot sign a budget.
+		return nil
+	}
+
+	has, err := t.askNode(ctx, at, owner)
+	if err == nil && !has.isSynced {
+		err = usererr.Remedy(errors.New("the node is not synced"), "repeat the command later, or name another with --node")
+	}
+
+	if err != nil {
+		return at.explainUnreachable(fmt.Errorf("cannot check whether %s has a budget: %w", key, err))
+	}
+
+	live := budgets.Live(has.Wallet, t.a.now())
 	if !slices.Contains(live, budgets.ID{Key: key, Mint: m.Mint}) {
 		return nil
 	}
@@ -103,7 +116,10 @@ func (t *vaultClient) checkClosing(
 		err = usererr.Advise(err, revokeHint(key))
 	}
 
-	return usererr.Remedy(err, "paradox withdraw takes the money out without closing the entry")
+	return usererr.Advise(err,
+		usererr.Prose("paradox withdraw takes the money out without closing the entry"),
+		usererr.Prose("if the network has stopped and no revoke settles, "+
+			"stop the node, or give --node an address at which none runs"))
 }
 
 func revokeHint(key intent.Key) usererr.Hint {

@@ -146,11 +146,11 @@ func TestAWalletAtTheCounter(t *testing.T) {
 	c.wallet(0, "opened entry 2 for "+ben, "open", ben, "TUSD", "-y")
 	c.wallet(0, "has entry 2 for TUSD already", "open", ben, "TUSD", "-y")
 	c.wallet(2, "this address is not a wallet", "open", c.file.Mints[0].Mint.String(), "TUSD", "-y")
-	c.wallet(0, "may spend up to 2 TUSD", "delegate", ben, "2", "TUSD", "-y")
+	c.wallet(0, "may spend up to 2 TUSD", "delegate", ben, "2", "TUSD", "-y", c.budgetNode(true))
 	c.wallet(0, "may do nothing more in TUSD", "delegate", ben, "0", "TUSD", "-y")
 	c.wallet(2, "the wallet's own key", "delegate", c.me.String(), "2", "TUSD", "-y")
 	c.wallet(2, "--life is 0s", "delegate", ben, "2", "TUSD", "-y", "--life", "0s")
-	c.wallet(0, "nothing was sent", "delegate", c.me.String(), "2", "TUSD", "--for", ben)
+	c.wallet(0, "nothing was sent", "delegate", c.me.String(), "2", "TUSD", "--for", ben, c.budgetNode(true))
 	c.wallet(1, "paradox wallet open", "delegate", ben, "2", "TUSD", "--for", intent.Key(c.payer.PublicKey()).String())
 
 	c.wallet(1, "nothing is requested", "withdraw", "TUSD", "-y")
