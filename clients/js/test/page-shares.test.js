@@ -1,5 +1,5 @@
 // Commissions and royalties on the wallet page, on a phone's screen in headless Chromium.
-//   QUICK=1   leaves out the auction and the upkeep, which take most of the time
+//   QUICK=1   leaves out the resales, which take most of the time
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
@@ -113,7 +113,7 @@ test("a stranger's split pays no request that it shorts, and shows no more than 
   await fits(payer, 'split-activity');
 });
 
-test('a player resells at a new price, which keeps the royalty and a commission', bounded, async (t) => {
+test('a player resells at a new price, which keeps the royalty and a commission', slow, async (t) => {
   const item = await issue('sword');
   const seller = await stage.open(t, ann);
   await press(seller.locator('#own li', { hasText: 'sword' }), 'Sell');
@@ -158,7 +158,7 @@ test('a player resells by auction, and the studio gets its royalty', slow, async
   await seller.selectOption('#lot [name=item]', item);
   await fill(seller, 'lot', { least: '2' });
   await sees(seller, '#lot .proceeds', 'You receive1.9 TUSD');
-  await seller.locator('#lot [name=duration] :checked').evaluate((option) => option.setAttribute('value', '25'));
+  await seller.selectOption('#lot [name=duration]', '60');
   await press(seller, 'Open the auction');
   await sees(seller, '#lots li', 'Auction of');
 
