@@ -57,6 +57,15 @@ export const outboxScenarios = {
     assert.deepEqual([got, books()], [[conflict.code, 'paid'], ['10 01-01 02-01']]);
   },
 
+  async 'two workers with different shares pay once, and both report that payment'(storeOf) {
+    const { approve, worker, ledger } = setup(storeOf());
+    await approve({ ...sharedPlan, amount: '50' });
+    const plans = [sharedPlan, { ...plan, amount: '12', shares: { [platform.address]: '3' } }]; // Both leave 9.
+    const answers = await Promise.all(plans.map((terms) => worker().charge('customer 7', terms)));
+    const paid = ledger.settled('pay').map(({ shares }) => shares);
+    assert.deepEqual(answers.map(({ shares }) => [shares]), [paid, paid]);
+  },
+
   async 'a lost outbox finds the paid time, and goes on'(storeOf) {
     const { merchants: [, lost], id, moveTo, books, ledger } = await restored(storeOf);
     assert.equal((await lost.charge('customer 7', plan)).id, id);

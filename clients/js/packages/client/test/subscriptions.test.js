@@ -255,15 +255,6 @@ test('a subscription has up to four payees, for a page and as the first approval
   assert.equal(await listed(stranger), undefined);
 });
 
-test('two workers that divide the price differently pay once, and report that payment', async () => {
-  const { approve, worker, ledger } = setup();
-  await approve({ ...sharedPlan, amount: '50' });
-  const plans = [sharedPlan, { ...plan, amount: '12', shares: { [platform.address]: '3' } }];
-  const answers = await Promise.all(plans.map((terms) => worker().charge('customer 7', terms)));
-  const paid = ledger.settled('pay').map(({ shares }) => shares);
-  assert.deepEqual(answers.map(({ shares }) => [shares]), [paid, paid]);
-});
-
 test('a split is signed again for a raised fee, and not at all on a network without shares', async () => {
   const { approve, worker, ledger, store, books } = setup();
   await approve(sharedPlan);
