@@ -36,13 +36,21 @@ type totalsLine struct {
 	RefundsPaid     string `json:"refunds_paid"`
 	Fees            string `json:"fees"`
 	Net             string `json:"net"`
+	SharesReceived  string `json:"shares_received"`
+	SharesPaid      string `json:"shares_paid"`
 
 	// figures has the count and the amounts in the mint's own unit, in the order of figureTitles.
 	figures []string
 }
 
+// shareColumns is the number of the last figures, which are those of shares.
+const shareColumns = 2
+
+// figureTitles returns the titles of the figures. Scripts read the CSV by position, so new columns come last.
 func figureTitles() []string {
-	return []string{"count", "received", "paid", "refunds received", "refunds paid", "fees", "net"}
+	return []string{
+		"count", "received", "paid", "refunds received", "refunds paid", "fees", "net", "shares received", "shares paid",
+	}
 }
 
 // totalsLines returns the lines of some groups: first those of contacts by name, and then the others by key.
@@ -55,10 +63,13 @@ func totalsLines(groups []totals.Group, mints []intent.Mint, book contacts) []to
 			Key: g.Key, Mint: g.Mint, Symbol: m.Symbol, Decimals: m.Decimals, Count: g.Count,
 			Received: g.Received.String(), Paid: g.Paid.String(), Fees: g.Fees.String(), Net: g.Net().String(),
 			RefundsReceived: g.RefundsReceived.String(), RefundsPaid: g.RefundsPaid.String(),
+			SharesReceived: g.SharesReceived.String(), SharesPaid: g.SharesPaid.String(),
 			figures: []string{strconv.FormatUint(g.Count, 10)},
 		}
 
-		for _, sum := range []*big.Int{&g.Received, &g.Paid, &g.RefundsReceived, &g.RefundsPaid, &g.Fees, g.Net()} {
+		for _, sum := range []*big.Int{
+			&g.Received, &g.Paid, &g.RefundsReceived, &g.RefundsPaid, &g.Fees, g.Net(), &g.SharesReceived, &g.SharesPaid,
+		} {
 			line.figures = append(line.figures, totals.Units(sum, m.Decimals))
 		}
 
@@ -159,6 +170,11 @@ func totalsTable(w io.Writer, who intent.Key, by string, lines []totalsLine) {
 		return
 	}
 
+	titles := figureTitles()
+	if !slices.ContainsFunc(lines, func(l totalsLine) bool { return l.SharesReceived != "0" || l.SharesPaid != "0" }) {
+		titles = titles[:len(titles)-shareColumns]
+	}
+
 	rows := make([]row, len(lines))
 
 	for k, line := range lines {
@@ -168,10 +184,10 @@ func totalsTable(w io.Writer, who intent.Key, by string, lines []totalsLine) {
 		}
 
 		rows[k] = row{
-			cells:   append([]string{name, sanitize.Line(line.Symbol)}, line.figures...),
+			cells:   append([]string{name, sanitize.Line(line.Symbol)}, line.figures[:len(titles)]...),
 			details: [][2]string{{"key", keyText(line.Key)}},
 		}
 	}
 
-	printRows(w, append([]string{by, "mint"}, figureTitles()...), rows)
+	printRows(w, append([]string{by, "mint"}, titles...), rows)
 }

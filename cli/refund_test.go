@@ -78,21 +78,21 @@ func (n *payingNetwork) testPartialRefunds(t *testing.T, id string, till session
 }
 
 func (n *payingNetwork) testTotals(t *testing.T, buyer company, till sessionKey) {
-	const titles = ",contact,mint,count,received,paid,refunds received,refunds paid,fees,net\n"
+	const titles = ",contact,mint,count,received,paid,refunds received,refunds paid,fees,net,shares received,shares paid\n"
 
 	day := func(offset int) string { return time.Now().UTC().AddDate(0, 0, offset).Format(time.DateOnly) }
 	history := func(by string, more ...string) []string {
 		return append([]string{"history", "--since", day(-1), "--until", day(2), "--totals", by}, more...)
 	}
 
-	want := "counterparty" + titles + buyer.address.String() + ",Ann;' =1+1,TUSD,6,30,100,0,18,0.118,-88.118\n"
+	want := "counterparty" + titles + buyer.address.String() + ",Ann;' =1+1,TUSD,6,30,100,0,18,0.118,-88.118,0,0\n"
 	if got, said := n.outputs(history("counterparty", "--csv=-")...); got != want {
 		t.Errorf("got %s%s, want %s", got, said, want)
 	}
 
 	n.wantBalance(n.treasury, 1000e6-88_118_000)
 	n.says(t, 0, []string{"Ann; =1+1", "(all)", "-88.118"}, history("counterparty")...)
-	n.says(t, 0, []string{"signer" + titles, till.address + ",,TUSD,1,0,0,0,4,0.004,-4.004\n"},
+	n.says(t, 0, []string{"signer" + titles, till.address + ",,TUSD,1,0,0,0,4,0.004,-4.004,0,0\n"},
 		history("signer", "--csv=-")...)
 	n.says(t, 0, []string{fmt.Sprintf(`{"key":"%s","contact":"Ann; =1+1"`, buyer.address), `"net":"-88118000"`},
 		history("signer", "--json")...)

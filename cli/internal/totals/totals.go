@@ -32,20 +32,27 @@ var refundMemo = regexp.MustCompile(`^refund [a-z2-7]{40}([a-z2-7]{12}| [0-9a-f]
 
 // Sums are totals of one mint, in base units. None is negative, and no amount is in two of them.
 type Sums struct {
-	// Count is the number of payments, refunds and sales.
+	// Count is the number of payments, refunds and sales. One with several shares counts once.
 	Count uint64
 
 	Received, Paid               big.Int
 	RefundsReceived, RefundsPaid big.Int
 	// Fees are those that the wallet has paid, also for its refunds.
 	Fees big.Int
+	// SharesReceived has commissions and royalties. SharesPaid has the shares of the wallet's payments, but not those of
+	// its sales, which it has never received.
+	SharesReceived, SharesPaid big.Int
+
+	// lastID is the intent of the entry that was added last. The entries of one intent follow each other.
+	lastID intent.ID
 }
 
 // Net returns by how much the sums have changed the wallet's balance.
 func (s *Sums) Net() *big.Int {
 	net := new(big.Int).Add(&s.Received, &s.RefundsReceived)
+	net.Add(net, &s.SharesReceived)
 
-	return net.Sub(net, &s.Paid).Sub(net, &s.RefundsPaid).Sub(net, &s.Fees)
+	return net.Sub(net, &s.Paid).Sub(net, &s.RefundsPaid).Sub(net, &s.SharesPaid).Sub(net, &s.Fees)
 }
 
 func (s *Sums) add(x *client.Happening) {
@@ -55,6 +62,10 @@ func (s *Sums) add(x *client.Happening) {
 	var sum *big.Int
 
 	switch {
+	case x.Leg == wire.ShareLeg && isInward:
+		sum = &s.SharesReceived
+	case x.Leg == wire.ShareLeg:
+		sum = &s.SharesPaid
 	case isRefund && isInward:
 		sum = &s.RefundsReceived
 	case isRefund:
@@ -65,12 +76,23 @@ func (s *Sums) add(x *client.Happening) {
 		sum = &s.Paid
 	}
 
-	s.Count++
+	s.count(x.ID)
 
 	sum.Add(sum, new(big.Int).SetUint64(*x.Amount))
 
 	if x.Fee != nil {
 		s.Fees.Add(&s.Fees, new(big.Int).SetUint64(*x.Fee))
+	}
+}
+
+// count counts the intent of an entry, unless the entry before was of the same intent.
+func (s *Sums) count(id *intent.ID) {
+	if id == nil || *id != s.lastID {
+		s.Count++
+	}
+
+	if id != nil {
+		s.lastID = *id
 	}
 }
 

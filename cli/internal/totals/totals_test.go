@@ -80,6 +80,10 @@ func wantTotals(t *testing.T, by totals.Grouping, pages []client.History, want .
 
 		got = append(got, fmt.Sprintf("%s %s: %d, +%s -%s, refunds +%s -%s, fees %s, net %s", name, names[g.Mint[0]],
 			g.Count, &g.Received, &g.Paid, &g.RefundsReceived, &g.RefundsPaid, &g.Fees, g.Net()))
+
+		if g.SharesReceived.Sign()+g.SharesPaid.Sign() > 0 {
+			got[len(got)-1] += fmt.Sprintf(", shares +%s -%s", &g.SharesReceived, &g.SharesPaid)
+		}
 	}
 
 	if !slices.Equal(got, want) {
@@ -144,6 +148,45 @@ func TestTotalsOfAMonth(t *testing.T) {
 	if all, err := read(t, totals.BySigner, pages...); err != nil || !all.HasUnsettled {
 		t.Errorf("got %+v, %v, want a mark for the payment that has not settled", all, err)
 	}
+}
+
+func TestSharesHaveSumsOfTheirOwn(t *testing.T) {
+	row := func(id byte, kind, leg, direction string, with byte, amount uint64) client.Happening {
+		x := payment(direction, with, amount)
+		x.ID, x.Kind, x.Leg = &intent.ID{id}, kind, leg
+
+		if kind == "buy" {
+			x.Item = "issuer/sword"
+		}
+
+		return x
+	}
+
+	order := row(1, "pay", "", client.Outward, alice, 850)
+	order.Fee = new(uint64(1))
+
+	withRefundMemo := row(2, "pay", "share", client.Inward, alice, 7)
+	withRefundMemo.Memo = client.RefundMemo(intent.TextID(nil))
+
+	// The rows of the order lie on two pages.
+	pages := []client.History{
+		{History: []client.Happening{order, row(1, "pay", "share", client.Outward, bob, 100)}, Next: "1"},
+		{History: []client.Happening{
+			row(1, "pay", "share", client.Outward, till, 50), withRefundMemo,
+			row(3, "buy", "share", client.Inward, bob, 20), row(4, "buy", "", client.Inward, bob, 930),
+		}},
+	}
+
+	const all = "all usd: 4, +930 -850, refunds +0 -0, fees 1, net -44, shares +27 -150"
+
+	wantTotals(t, totals.ByCounterparty, pages,
+		"alice usd: 2, +0 -850, refunds +0 -0, fees 1, net -844, shares +7 -0",
+		"bob usd: 3, +930 -0, refunds +0 -0, fees 0, net 850, shares +20 -100",
+		"till usd: 1, +0 -0, refunds +0 -0, fees 0, net -50, shares +0 -50", all)
+	wantTotals(t, totals.BySigner, pages,
+		"shop usd: 1, +0 -850, refunds +0 -0, fees 1, net -1001, shares +0 -150",
+		"alice usd: 1, +0 -0, refunds +0 -0, fees 0, net 7, shares +7 -0",
+		"bob usd: 2, +930 -0, refunds +0 -0, fees 0, net 950, shares +20 -0", all)
 }
 
 func TestTotalsExceed64Bits(t *testing.T) {
