@@ -260,6 +260,73 @@ async function openACopyOfThePage ({ base, buyer, faults }) {
   faults.push(...loaded.filter((address) => /api\/(cards|catalogues)|market\?/.test(address)));
 }
 
+/** Sells an item at a fixed price, and returns when that has settled. */
+async function sell ({ client }, seller, buyer, terms) {
+  const ask = await client.ask({ signer: seller.signer, mint: 'TUSD', ...terms, reference: crypto.randomUUID() });
+  const buy = await client.buy({ signer: buyer.signer, ask: ask.id, mint: 'TUSD', amount: terms.amount });
+  await client.waitFor(buy, 'settled', until());
+}
+
+/** Has the page of receipts check that of a settled intent. */
+async function checkReceipt ({ base, buyer, client }, id) {
+  const { accepted } = await client.waitFor(id, 'settled', until());
+  const buffer = Buffer.from(await (await fetch(`${base}/api/rounds/${accepted.height}/proof/${id}`)).text());
+  await buyer.go('/receipt');
+  await buyer.page.waitForSelector('#file:enabled');
+  await buyer.page.setInputFiles('#file', { name: 'receipt.json', mimeType: 'application/json', buffer });
+  return accepted.height;
+}
+
+async function seeWhoGetsWhat (stage) {
+  const { buyer, client, rival, studio } = stage;
+  const item = `${studio.signer.address}/cup-moon-9`;
+  const shares = { [rival.signer.address]: '2%' };
+  await client.openEntry({ signer: studio.signer, mint: 'GEM' }, until()); // A royalty needs an entry in each mint.
+  for (const options = until(); (await client.wallet(studio.signer.address, options)).entries.length < 2;);
+  await client.waitFor(await client.issue({ signer: studio.signer, item: 'cup-moon-9', royalty: '5%' }), 'settled', until());
+  await sell(stage, studio, buyer, { item, amount: '4' });
+  await sell(stage, buyer, studio, { item, amount: '7' });
+  await buyer.go(`/catalogue/${studio.signer.address}?kind=cup-moon-`);
+  await sell(stage, studio, buyer, { item, amount: '5.5' });
+  await buyer.sees('#prices figcaption', 'The last 3 sales'); // The page has followed the sale.
+
+  await client.ask({ signer: buyer.signer, item, mint: 'TUSD', amount: '10', shares, reference: crypto.randomUUID() });
+  await buyer.sees('#prices', /Last price5.5 TUSD[^]*Lowest offer10 TUSD/);
+  await buyer.sees('#asks li', /the seller gets 9.3 TUSD.*the issuer gets a royalty of 0.5 TUSD[^]*a royalty of 5 %/);
+  assert.equal(await buyer.page.locator('#prices circle').evaluateAll((all) => all.filter((c) => c.getBBox().width).length), 3);
+  await buyer.fits('prices');
+  await buyer.go(`/item/${item}`);
+  await buyer.sees('#royalty', '5 % of each resale');
+  await buyer.fits('royalty');
+
+  const [offer] = await client.asks({ item });
+  const bought = await client.buy({ signer: studio.signer, ask: offer.id, mint: 'TUSD', amount: '10' });
+  await checkReceipt(stage, bought.id);
+  await buyer.page.getByRole('button', { name: 'Show who was paid' }).click();
+  await buyer.sees('#payees', new RegExp(`Seller ${buyer.signer.address}9.3 TUSD`));
+  await buyer.sees('#payees', new RegExp(`Royalty to the issuer ${studio.signer.address}0.5 TUSD`));
+  await buyer.sees('#payees', new RegExp(`Share to ${rival.signer.address}0.2 TUSD`));
+  await buyer.fits('receipt-of-a-sale');
+
+  const order = { signer: buyer.signer, to: studio.signer.address, mint: 'TUSD', amount: '10', shares, reference: 'order 1' };
+  const paid = await client.pay(order);
+  const height = await checkReceipt(stage, paid.id);
+  await buyer.sees('#payees', new RegExp(`Payee ${studio.signer.address}9.8 TUSDShare to ${rival.signer.address}0.2 TUSDTogether10 TUSD`));
+  await buyer.fits('receipt-of-a-split');
+
+  const pages = {
+    takings: [`/catalogue/${studio.signer.address}`, '#takings', /Royalties earned0.85 TUSD/],
+    division: [`/intent/${bought.id}`, '#division', /Together 10 TUSD/],
+    split: [`/round/${height}`, '#intents', 'plus 0.2 TUSD in 1 share'],
+    royalties: [`/wallet/${studio.signer.address}`, '#history', 'royalty: cup-moon-9'],
+  };
+  for (const [name, [path, selector, text]] of Object.entries(pages)) {
+    await buyer.go(path);
+    await buyer.sees(selector, text);
+    await buyer.fits(name);
+  }
+}
+
 test('a player finds, buys and bids on pictured items beside a copy', { timeout: 5 * deadline }, () => withShop(async (shop) => {
   const { net, studio } = shop;
   const [player, stranger] = [await net.fundedWallet('player', 100), await net.fundedWallet('stranger', 1)];
@@ -279,7 +346,7 @@ test('a player finds, buys and bids on pictured items beside a copy', { timeout:
 
   const steps = [
     buyBesideACopy, searchInTheWallet, offerForLong, swapDuringAnAuction, readChangedTerms, buyWithoutACard, openACopyOfThePage,
-    loseARaceAndBuyTheNext, sellBesideACopy, loseARaceAfterADeposit,
+    loseARaceAndBuyTheNext, sellBesideACopy, loseARaceAfterADeposit, seeWhoGetsWhat,
   ];
   for (const step of steps) await step(stage);
   assert.deepEqual(stage.faults, [], 'errors of the pages, and requests that they must not make');

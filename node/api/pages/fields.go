@@ -17,8 +17,8 @@ type field struct {
 
 // shownFields are the fields of an intent, by their names in its JSON, in the order of the spec.
 func shownFields() []string {
-	return []string{"kind", "from", "signer", "to", "amount", "fee", "mint", "item", "quantity", "ask", "max_volume",
-		"period", "payees", "ends", "replaces", "actions", "nonce", "created", "expires", "memo"}
+	return []string{"kind", "from", "signer", "to", "amount", "shares", "fee", "mint", "item", "royalty", "quantity",
+		"ask", "max_volume", "period", "payees", "ends", "replaces", "actions", "nonce", "created", "expires", "memo"}
 }
 
 // fields are an intent's own, as the page shows them. A list has a line for each of its elements.
@@ -44,7 +44,14 @@ func (l *leaf) fields(raw wire.IntentJSON) []field {
 
 		for _, value := range values {
 			text := fmt.Sprint(value)
-			out = append(out, field{Name: label, Value: l.readable(all, name, text), Link: linkOf(name, text)})
+			f := field{Name: label, Value: l.readable(all, name, text), Link: linkOf(name, text)}
+
+			if share, isShare := value.(map[string]any); isShare {
+				to := fmt.Sprint(share["to"])
+				f.Value = l.readable(all, "amount", fmt.Sprint(share["amount"])) + " to " + to
+			}
+
+			out = append(out, f)
 			label = ""
 		}
 	}
@@ -63,6 +70,10 @@ func (l *leaf) readable(all map[string]any, name, text string) string {
 	case "mint", "item":
 		if mint, err := intent.ParseKey(text); err == nil {
 			return l.Symbol(&mint) + " (" + text + ")"
+		}
+	case "royalty":
+		if rate, err := strconv.ParseUint(text, 10, 64); err == nil {
+			return percentOf(rate) + " of each resale, for the issuer"
 		}
 	case "created", "expires", "ends":
 		if seconds, err := strconv.ParseInt(text, 10, 64); err == nil {

@@ -19,6 +19,8 @@ type purchase struct {
 	// Label is nil for tokens, of which Tokens has the amount.
 	Label  *label
 	Tokens string
+
+	ask *intent.Signed
 }
 
 // purchaseOf returns what an intent buys, or nil if it is not a buy or this node lacks its ask.
@@ -39,10 +41,10 @@ func (s *Site) purchaseOf(ctx context.Context, l *leaf) *purchase {
 	}
 
 	if token, ok := intent.ItemMint(ask.Item); ok {
-		return &purchase{Seller: ask.From, Tokens: l.Amount(token, ask.Quantity) + " " + l.Symbol(&token)}
+		return &purchase{Seller: ask.From, Tokens: l.Amount(token, ask.Quantity) + " " + l.Symbol(&token), ask: ask}
 	}
 
-	return &purchase{Seller: ask.From, Label: l.Label(ask.Item)}
+	return &purchase{Seller: ask.From, Label: l.Label(ask.Item), ask: ask}
 }
 
 // A grant is what a standing session allows. Its intent's field expires bounds only the signature.

@@ -28,6 +28,10 @@ type listedAsk struct {
 	// Label is nil for tokens, and Unit is empty for an item.
 	Label             *label
 	Price, Unit, Ends string
+	// Division is nil if the seller gets the whole price.
+	Division *division
+	// RoyaltyRate is the item's royalty as a percentage, or empty.
+	RoyaltyRate string
 }
 
 func (s *Site) marketPage(ctx context.Context, r *http.Request, l *leaf) (err error) {
@@ -140,10 +144,12 @@ func (s *Site) listAsks(ctx context.Context, l *leaf, f wire.AskFilter, after st
 
 func (s *Site) addAsk(l *leaf, id intent.ID, ask *intent.Signed) {
 	row := listedAsk{Signed: ask, ID: id, Ends: endsIn(ask.Expires - s.Clock().Unix()), Price: l.priceOf(ask)}
+	row.Division = l.divisionOf(&ask.Intent)
 
 	if _, name, ok := intent.ItemIssuer(ask.Item); ok {
 		row.Label = l.Label(ask.Item)
 		row.Goods = name
+		row.RoyaltyRate = s.royaltyOf(ask.Item)
 	} else if token, ok := intent.ItemMint(ask.Item); ok {
 		row.Goods = l.Amount(token, ask.Quantity) + " " + l.Symbol(&token)
 		row.Unit = unitPrice(ask.Amount, l.mint(*ask.Mint), ask.Quantity, l.mint(token))

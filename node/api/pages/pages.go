@@ -84,6 +84,7 @@ type leaf struct {
 	Intent    *wire.IntentStatus
 	Fields    []field
 	Purchase  *purchase
+	Division  *division
 	Grant     *grant
 	Time      int64 // Time is that of the page's height, by [Site.timeOf].
 	Mood      wire.HealthState
@@ -154,10 +155,11 @@ func (l *leaf) Amount(key any, n any) string {
 
 // Goods returns what an intent delivers or makes: an item by its name, or an amount of a mint.
 func (l *leaf) Goods(x wire.StatementIntent) string {
-	if x.Quantity != nil {
-		if key, err := intent.ParseKey(x.Item); err == nil {
-			return l.Amount(key, *x.Quantity) + " " + l.mint(key).Symbol
+	if key, err := intent.ParseKey(x.Item); err == nil {
+		if x.Quantity == nil { // The row of a share has only the token that was sold.
+			return l.Symbol(&key)
 		}
+		return l.Money(key, *x.Quantity)
 	}
 	if _, name, found := strings.Cut(x.Item, "/"); found {
 		return name
@@ -307,6 +309,7 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.Live = l.Again
 	l.Mood, l.Why = l.explain(l.Intent)
 	l.Purchase = s.purchaseOf(ctx, l)
+	l.Division = s.pageDivision(l)
 	l.Grant = s.grantOf(l)
 
 	if a := l.Intent.Accepted; a != nil {

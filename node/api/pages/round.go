@@ -30,6 +30,13 @@ type listed struct {
 	From     intent.Key
 	To, Mint *intent.Key
 	What     string
+	// Shares says how much the further payees get, or is empty.
+	Shares string
+}
+
+// A listedShare is a share in the JSON of an intent.
+type listedShare struct {
+	Amount uint64 `json:",string"`
 }
 
 func (s *Site) roundPage(ctx context.Context, r *http.Request, l *leaf) error {
@@ -136,6 +143,7 @@ func (l *leaf) list(i wire.BatchIntent) listed {
 		To, Mint     *intent.Key
 		Amount, Item string
 		Quantity     *uint64 `json:",string"`
+		Shares       []listedShare
 	}
 
 	if json.Unmarshal(i.Intent, &f) != nil {
@@ -151,7 +159,25 @@ func (l *leaf) list(i wire.BatchIntent) listed {
 		}
 
 		out.What += l.Amount(f.Mint, f.Amount) + " " + l.Symbol(f.Mint)
+		out.Shares = l.sharesText(f.Kind, *f.Mint, f.Shares)
 	}
 
 	return out
+}
+
+// sharesText says how the shares of a payment or an ask relate to its amount. It is empty if there are none.
+func (l *leaf) sharesText(kind string, mint intent.Key, shares []listedShare) string {
+	var sum uint64
+	for _, s := range shares {
+		sum += s.Amount
+	}
+
+	switch {
+	case sum == 0:
+		return ""
+	case kind == string(intent.Pay):
+		return "plus " + l.Money(mint, sum) + " in " + countOf(len(shares), "share")
+	}
+
+	return "including " + l.Money(mint, sum) + " in " + countOf(len(shares), "share")
 }

@@ -26,6 +26,8 @@ type shop struct {
 	// Studio and Kind are the subject of their own pages.
 	Studio *label
 	Kind   *tile
+	// Sales is nil unless the page has the figures of that subject.
+	Sales *salesFigures
 }
 
 // A tile is a kind with a summary of its offers.
@@ -137,6 +139,10 @@ func (s *Site) cataloguePage(_ context.Context, r *http.Request, l *leaf) error 
 	l.Subject = l.Shop.Studio.Title()
 
 	if l.Search.Kind == "" {
+		if s.Sales != nil {
+			l.Shop.Sales = l.studioFigures(s.Sales.Studio(issuer))
+		}
+
 		return s.listKinds(l)
 	}
 
@@ -156,6 +162,11 @@ func (s *Site) listKind(l *leaf, item string) error {
 
 	l.Shop.Kind = new(l.tileOf(listing.Kind))
 	l.Subject = l.Shop.Kind.Label.Title()
+
+	if s.Sales != nil {
+		report := s.Sales.Kind(l.Shop.Studio.Issuer, listing.Kind.Key)
+		l.Shop.Sales = l.kindFigures(report, listing.Kind.Cheapest)
+	}
 
 	spread(listing, rand.Shuffle)
 	s.addListing(l, listing)

@@ -26,6 +26,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/api/reference"
 	"github.com/phantom-paradox/paradox/node/committee/rulechange"
 	"github.com/phantom-paradox/paradox/node/market/listings"
+	"github.com/phantom-paradox/paradox/node/market/sales"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -72,6 +73,10 @@ type Config struct {
 	TokenExplorer func(mint intent.Key) string
 	// Shelves has the offers by the kinds of the catalogues. Without it, the market is one list.
 	Shelves *listings.Index
+	// Sales has the recent sales of the catalogues' studios. Without it, their pages show none.
+	Sales *sales.Index
+	// Royalty returns an item's royalty in hundredths of a percent, for lists of offers. It may be nil.
+	Royalty func(item string) (uint16, error)
 	// Catalogues returns the catalogues that the node shows now.
 	Catalogues func() *catalogue.Set
 }
@@ -90,7 +95,8 @@ type Site struct {
 func New(c Config) (*Site, error) {
 	funcs := template.FuncMap{"when": when, "plain": plain, "seconds": seconds, "ends": short, "count": countOf,
 		"abridged": abridged, "prose": prose, "sentence": sentence, "amended": rulechange.Summary,
-		"unbroken": unbroken, "percent": percentOf, "hasPrefix": strings.HasPrefix}
+		"unbroken": unbroken, "percent": percentOf, "hasPrefix": strings.HasPrefix, "minute": minuteOf,
+		"number": numberOf, "rate": rateOf, "rowName": rowName}
 	templates, err := template.New("index.html").Funcs(funcs).ParseFS(c.Files, "web/*.html")
 	if err != nil {
 		return nil, err
@@ -166,6 +172,9 @@ const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 const pageTime = 3 * time.Second
 
 func when(seconds int64) string { return time.Unix(seconds, 0).UTC().Format("2006-01-02 15:04:05 UTC") }
+
+// numberOf returns a number with spaces between its thousands.
+func numberOf(n uint64) string { return inUnits(fmt.Sprint(n), 0) }
 
 // countOf returns a number with its noun, in the plural unless n is 1.
 func countOf(n any, singular string) string {

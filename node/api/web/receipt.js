@@ -1,6 +1,7 @@
 // The page that checks receipts and exported batches, as `paradox receipt verify` does: in this browser, by the network file alone.
 import { at, make, plain, sentence, withCode } from "./dom.js";
 import { maxProofBytes, networkHash, parseNetworkFile, proofSteps } from "./paradox.js";
+import { payeesButton, payeesSection } from "./receiptpayees.js";
 
 // How long the check works before the page may draw and hear a click, in milliseconds.
 const slice = 40;
@@ -75,19 +76,21 @@ function table(title, facts) {
 }
 
 /**
- * Returns a section that says who paid whom how much, or none for an intent that pays nothing.
- * @param {string | undefined} text is what the wallet signed.
+ * Returns the sections that say who paid whom how much, or none for an intent that pays nothing.
+ * @param {{ intent?: string, network: string, payees?: import("./receiptpayees.js").Payee[] }} report
  */
-function payment(text = "") {
+function payment({ intent: text = "", network: hash, payees }) {
   const lines = Object.fromEntries(text.split("\n").map((line) => line.split(/: (.*)/)));
-  if (!["pay", "buy"].includes(lines.kind)) return [];
+  const division = payees ? [payeesSection(network, payees, lines.item)] : [];
+  if (!["pay", "buy"].includes(lines.kind)) return division;
 
   const inUnits = (/** @type {string | undefined} */ line) => line?.replace(/^\d+ \((.*)\)$/, "$1");
   const section = table("The payment", [
-    ["Payer", lines.from], ["Payee", lines.to ?? `the seller of the offer ${lines.ask}`], ["Amount", inUnits(lines.amount)],
+    ["Payer", lines.from], ["Payee", lines.to ?? `the seller of the offer ${lines.ask}`], [payees ? "Payee's part" : "Amount", inUnits(lines.amount)],
     ["Fee", inUnits(lines.fee)], ["Memo", lines.memo], ["Session key", lines.signer],
   ]);
-  return [Object.assign(section, { id: "payment" })];
+  if (lines.kind === "buy" && hash === own) section.append(payeesButton(network, lines.ask));
+  return [Object.assign(section, { id: "payment" }), ...division];
 }
 
 function showReport(name, report) {
@@ -105,7 +108,7 @@ function showReport(name, report) {
   const [mood, verdict] = signers.length > 0 ? ["healthy", `The committee ${report.slice ? "confirmed" : "accepted"} it`] : ["degraded", "It has no certificate of the committee, so it proves only that its intents are signed"];
   const extra = report.uncovered ? `. The verdict does not cover ${report.notProved[0].split(", which")[0]}.` : "";
   const lists = [list("Proved", "proved", report.proved), list("Not proved", "not-proved", report.notProved)];
-  show(mood, verdict, name + extra, ...payment(report.intent), ...lists, found);
+  show(mood, verdict, name + extra, ...payment(report), ...lists, found);
 }
 
 /** @param {{ name: string, bytes: Promise<ArrayBuffer> }} file */
