@@ -78,7 +78,8 @@ func (n *payingNetwork) testPartialRefunds(t *testing.T, id string, till session
 }
 
 func (n *payingNetwork) testTotals(t *testing.T, buyer company, till sessionKey) {
-	const titles = ",contact,mint,count,received,paid,refunds received,refunds paid,fees,net,shares received,shares paid\n"
+	const titles = ",contact,mint,count,received,paid,refunds received,refunds paid,fees,net," +
+		"shares received,shares paid\n"
 
 	day := func(offset int) string { return time.Now().UTC().AddDate(0, 0, offset).Format(time.DateOnly) }
 	history := func(by string, more ...string) []string {

@@ -15,7 +15,8 @@ func (c *cluster) purchase(seller, buyer *testWallet, ask intent.Intent) intent.
 
 	offered := c.take(0, c.sign(seller, ask))
 	bought := c.take(0, c.sign(buyer, intent.Intent{
-		Kind: intent.Buy, Ask: &offered[0], Mint: ask.Mint, Amount: ask.Amount, Fee: intent.Fee(ask.Amount, c.file.FeeBps),
+		Kind: intent.Buy, Ask: &offered[0], Mint: ask.Mint, Amount: ask.Amount,
+		Fee: intent.Fee(ask.Amount, c.file.FeeBps),
 	}))
 	c.settled(bought)
 	c.seen()
@@ -68,10 +69,10 @@ func TestThePagesShowSalesAndWhoGetsWhat(t *testing.T) {
 	c.wantText(ofStudio+"?kind=bow-", "Nothing was sold in this time. These figures cover", "Last price|sword")
 	c.wantText("/item/"+sword, "Royalty 5 % of each resale .* the issuer gets a royalty of 1 ", "map")
 	c.wantText("/intent/"+issued[0].String(), "royalty 5 % of each resale", "Who gets what")
-	c.wantText("/intent/"+bought.String(), `Who gets what Seller \S+ 9\.3 .*Royalty to the issuer \S+ 0\.5 .*Together 10 `,
-		"Payee")
-	c.wantText("/wallet/"+studio.Public.String(), `royalty: sword-1 &#43;0\.5 `, "share of")
-	c.wantText("/wallet/"+platform.Public.String(), `share of a sale: sword-1 &#43;0\.2 `, "royalty")
+	c.wantText("/intent/"+bought.String(),
+		`Who gets what Seller \S+ 9\.3 .*Royalty to the issuer \S+ 0\.5 .*Together 10 `, "Payee")
+	c.wantText("/wallet/"+studio.Public.String(), `royalty : sword-1 &#43;0\.5 `, "share of")
+	c.wantText("/wallet/"+platform.Public.String(), `share of a sale : sword-1 &#43;0\.2 `, "royalty")
 
 	paid := c.take(0, c.sign(ann, intent.Intent{
 		Kind: intent.Pay, To: &ben.Public, Mint: byBid.Mint, Amount: 9e6, Fee: intent.Fee(10e6, c.file.FeeBps),

@@ -283,7 +283,8 @@ async function seeWhoGetsWhat (stage) {
   const shares = { [rival.signer.address]: '2%' };
   await client.openEntry({ signer: studio.signer, mint: 'GEM' }, until()); // A royalty needs an entry in each mint.
   for (const options = until(); (await client.wallet(studio.signer.address, options)).entries.length < 2;);
-  await client.waitFor(await client.issue({ signer: studio.signer, item: 'cup-moon-9', royalty: '5%' }), 'settled', until());
+  const issued = await client.issue({ signer: studio.signer, item: 'cup-moon-9', royalty: '5%' });
+  await client.waitFor(issued, 'settled', until());
   await sell(stage, studio, buyer, { item, amount: '4' });
   await sell(stage, buyer, studio, { item, amount: '7' });
   await buyer.go(`/catalogue/${studio.signer.address}?kind=cup-moon-`);
@@ -293,7 +294,8 @@ async function seeWhoGetsWhat (stage) {
   await client.ask({ signer: buyer.signer, item, mint: 'TUSD', amount: '10', shares, reference: crypto.randomUUID() });
   await buyer.sees('#prices', /Last price5.5 TUSD[^]*Lowest offer10 TUSD/);
   await buyer.sees('#asks li', /the seller gets 9.3 TUSD.*the issuer gets a royalty of 0.5 TUSD[^]*a royalty of 5 %/);
-  assert.equal(await buyer.page.locator('#prices circle').evaluateAll((all) => all.filter((c) => c.getBBox().width).length), 3);
+  const widths = await buyer.page.locator('#prices circle').evaluateAll((all) => all.map((dot) => dot.getBBox().width));
+  assert.deepEqual(widths.map(Math.round), [8, 8, 8], 'the drawn points of the chart');
   await buyer.fits('prices');
   await buyer.go(`/item/${item}`);
   await buyer.sees('#royalty', '5 % of each resale');
@@ -308,10 +310,11 @@ async function seeWhoGetsWhat (stage) {
   await buyer.sees('#payees', new RegExp(`Share to ${rival.signer.address}0.2 TUSD`));
   await buyer.fits('receipt-of-a-sale');
 
-  const order = { signer: buyer.signer, to: studio.signer.address, mint: 'TUSD', amount: '10', shares, reference: 'order 1' };
-  const paid = await client.pay(order);
+  const order = { signer: buyer.signer, to: studio.signer.address, mint: 'TUSD', amount: '10', shares };
+  const paid = await client.pay({ ...order, reference: 'order 1' });
   const height = await checkReceipt(stage, paid.id);
-  await buyer.sees('#payees', new RegExp(`Payee ${studio.signer.address}9.8 TUSDShare to ${rival.signer.address}0.2 TUSDTogether10 TUSD`));
+  await buyer.sees('#payees', `Payee ${studio.signer.address}9.8 TUSD`);
+  await buyer.sees('#payees', `Share to ${rival.signer.address}0.2 TUSDTogether10 TUSD`);
   await buyer.fits('receipt-of-a-split');
 
   const pages = {

@@ -68,7 +68,9 @@ func (l *leaf) kindFigures(r sales.Report, cheapest []*listings.Offer) *salesFig
 			continue
 		}
 
-		p := prices{Symbol: m.Symbol, Last: l.Money(m.Mint, list[0].Price), LastTime: list[0].Time, Chart: l.chartOf(list)}
+		p := prices{Symbol: m.Symbol, Last: l.Money(m.Mint, list[0].Price), LastTime: list[0].Time}
+		p.Chart = l.chartOf(list)
+
 		if at := slices.IndexFunc(cheapest, func(o *listings.Offer) bool { return *o.Mint == m.Mint }); at >= 0 {
 			p.Lowest = l.priceOf(cheapest[at].Signed)
 		}

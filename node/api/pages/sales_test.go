@@ -16,7 +16,8 @@ func TestAKindHasPricesInEachMint(t *testing.T) {
 	usd, gem := intent.Key{1}, intent.Key{2}
 	l := &leaf{network: &wire.Network{Mints: []intent.Mint{{Mint: usd, Symbol: "USD"}, {Mint: gem, Symbol: "GEM"}}}}
 	report := sales.Report{Latest: []sales.Sale{
-		{Mint: gem, Price: 3}, {Mint: usd, Price: 15}, {Mint: usd, Price: 30}, {Mint: gem, Price: 3}, {Mint: usd, Price: 10},
+		{Mint: gem, Price: 3}, {Mint: usd, Price: 15}, {Mint: usd, Price: 30},
+		{Mint: gem, Price: 3}, {Mint: usd, Price: 10},
 	}}
 	offers := []*listings.Offer{{Signed: &intent.Signed{Intent: intent.Intent{Mint: &gem, Amount: 4}}}}
 

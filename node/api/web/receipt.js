@@ -86,7 +86,8 @@ function payment({ intent: text = "", network: hash, payees }) {
 
   const inUnits = (/** @type {string | undefined} */ line) => line?.replace(/^\d+ \((.*)\)$/, "$1");
   const section = table("The payment", [
-    ["Payer", lines.from], ["Payee", lines.to ?? `the seller of the offer ${lines.ask}`], [payees ? "Payee's part" : "Amount", inUnits(lines.amount)],
+    ["Payer", lines.from], ["Payee", lines.to ?? `the seller of the offer ${lines.ask}`],
+    [payees ? "Payee's part" : "Amount", inUnits(lines.amount)],
     ["Fee", inUnits(lines.fee)], ["Memo", lines.memo], ["Session key", lines.signer],
   ]);
   if (lines.kind === "buy" && hash === own) section.append(payeesButton(network, lines.ask));

@@ -81,8 +81,9 @@ func (w *world) settle(list ...Sale) {
 	h := Height{Time: w.now}
 
 	for _, s := range list {
-		h.Intents = append(h.Intents, intentsOf(Sale{Item: intent.Key{8}.String() + "/" + s.Item, Mint: s.Mint, Price: 1},
-			intent.Key{8}, 2*len(w.sold))...)
+		stranger := intent.Key{8}
+		copied := Sale{Item: stranger.String() + "/" + s.Item, Mint: s.Mint, Price: 1}
+		h.Intents = append(h.Intents, intentsOf(copied, stranger, 2*len(w.sold))...)
 
 		s.Item, s.Time = w.issuer.String()+"/"+s.Item, w.now
 		h.Intents = append(h.Intents, intentsOf(s, w.issuer, 2*len(w.sold)+1)...)
@@ -179,7 +180,9 @@ func (w *world) check(t rapid.TB) {
 
 	sums := map[intent.Key][5]uint64{}
 	for mint, x := range got.Totals {
-		sums[mint] = [5]uint64{x.FirstSales, x.FirstVolume.Uint64(), x.Resales, x.ResaleVolume.Uint64(), x.Royalties.Uint64()}
+		sums[mint] = [5]uint64{
+			x.FirstSales, x.FirstVolume.Uint64(), x.Resales, x.ResaleVolume.Uint64(), x.Royalties.Uint64(),
+		}
 	}
 
 	if fmt.Sprint(sums) != fmt.Sprint(want) {
