@@ -40,6 +40,7 @@ func TestAMarketplace(t *testing.T) {
 		{"a budget must list every share", m.testBudgetOfShares},
 		{"a resale pays a royalty and a commission", m.testResale},
 		{"lots and bids have the royalty", m.testAuction},
+		{"totals with shares add up to the balances", m.totalsCheck()},
 	} {
 		t.Run(step.name, func(t *testing.T) { n.t = t; step.test(t) })
 	}

@@ -1,6 +1,6 @@
 // Who gets what of a payment or a sale, for the page that checks receipts.
 import { make } from "./dom.js";
-import { createParadoxClient, formatDecimal, mintOf, proceedsOf } from "./paradox.js";
+import { createParadoxClient, formatDecimal, proceedsOf } from "./paradox.js";
 
 /** @typedef {{ to: string, amount: bigint, mint: string }} Payee */
 /** @typedef {ReturnType<typeof import("./paradox.js").parseNetworkFile>} NetworkFile */
@@ -15,7 +15,7 @@ const timeout = 10_000;
  * @param {string} [item] is what a sale has sold.
  */
 export function payeesSection(file, payees, item) {
-  const mint = mintOf(file, payees[0].mint);
+  const mint = /** @type {import("./paradox.js").Mint} */ (file.mints.find((m) => m.mint === payees[0].mint));
   const money = (/** @type {bigint} */ amount) => `${formatDecimal(amount, mint.decimals)} ${mint.symbol}`;
 
   const rows = payees.map(({ to, amount }, index) => {
