@@ -10499,7 +10499,8 @@ async function refuseUndercut(q, ask, replaced) {
       continue;
     }
     const { holder } = await q.holder(old);
-    if (holder?.kind !== "cancel" || announcesMove(q.settings.network, holder)) {
+    const isCancelled = holder === void 0 ? (await standingPrices(q, ask.from, ask)).every((s) => s.id !== id) : holder.kind === "cancel" && !announcesMove(q.settings.network, holder);
+    if (!isCancelled) {
       throw wrongArgument("amount", `the cheaper ask ${id} for the item stays open, and a buyer could take that; use changePrice, or cancel it first`);
     }
     cancelled.add(id);

@@ -81,7 +81,10 @@ export async function refuseUndercut(q: Inquiry, ask: AskIntent, replaced?: (old
     }
 
     const { holder } = await q.holder(old);
-    if (holder?.kind !== 'cancel' || announcesMove(q.settings.network, holder)) {
+    const isCancelled = holder === undefined
+      ? (await standingPrices(q, ask.from, ask)).every((s) => s.id !== id) // The cancel may have just settled.
+      : holder.kind === 'cancel' && !announcesMove(q.settings.network, holder);
+    if (!isCancelled) {
       throw wrongArgument('amount', `the cheaper ask ${id} for the item stays open, and a buyer could take that; use changePrice, or cancel it first`);
     }
     cancelled.add(id);

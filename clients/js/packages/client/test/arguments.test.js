@@ -156,6 +156,18 @@ test('an ask that is being cancelled stops no other, and a list that cannot be r
   await assert.rejects(client.ask(named({ ...price, item: 'axe', amount: '9' })), /500/);
 });
 
+test('an ask whose cancel settles during the check stops no other', async () => {
+  const { client, node } = setup();
+  await client.ask(named({ ...price, item: 'axe', amount: '1' }));
+
+  const handle = node.handle.bind(node);
+  node.wallet = (wallet) => {
+    node.handle = (path, init) => (path.startsWith('/api/asks') ? json({ asks: [] }) : handle(path, init));
+    return json({ wallet, pending: [] });
+  };
+  assert.equal((await client.ask(named({ ...price, item: 'axe' }))).cheaper, undefined);
+});
+
 test('a new price that another ask undercuts does not cost the old ask', async () => {
   const { client, node } = setup();
   const ask = await client.ask(named({ ...price, item: 'axe' }));
