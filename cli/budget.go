@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/budgets"
+	"github.com/phantom-paradox/paradox/cli/internal/paying"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -37,8 +38,8 @@ A new budget lasts for --life, and by default until the end of the last whole pe
 list shows what is left, and paradox session revoke ends it.
 
 If the key has a budget in the mint, the command replaces its limit, payees and actions, and keeps its end unless you
-specify --life. Setting the same terms again extends the budget, except within an hour of a change, when it counts as a
-retry. What the key has spent in this period still counts.
+specify --life. Setting the same terms again extends the budget, but repeating a command that has failed in this home
+does not. What the key has spent in this period still counts.
 
 The terms hold once the intent has settled. Another period, or a key with an ordinary session, needs a revoke first. So
 does a change with --offline, which signs only a key's first budget.`
@@ -141,7 +142,19 @@ func (c *budgetSetCmd) plan(ctx context.Context, k *intentSubmitter, b *client.B
 	ctx, cancel := context.WithTimeout(ctx, withWindow(c.Timeout, k.file))
 	defer cancel()
 
-	plan, err := k.node.PlanBudget(ctx, k.file, *b)
+	outbox := client.ReadOutbox(outboxDir(k.config.Home, k.net, b.Wallet))
+
+	failed, _, err := outbox.Lookup(paying.OpeningReference(b.Key, b.Mint))
+	if err != nil {
+		return nil, err
+	}
+
+	owner := &client.Owner{Node: k.node, File: k.file}
+	if failed != nil {
+		owner.Unanswered = func() []*intent.Signed { return []*intent.Signed{failed} }
+	}
+
+	plan, err := owner.PlanBudget(ctx, *b)
 	if e, ok := errors.AsType[*intent.Error](err); ok && e.Code == intent.SessionExists {
 		return nil, fmt.Errorf("%w: %s: %s, with paradox session revoke %s --wait settled",
 			errRefused, e.Code, e.Detail, b.Key)

@@ -104,12 +104,20 @@ func (n *payingNetwork) testKeptEnd(t *testing.T) {
 	n.must(key.sets("5", owner, "--life=48h", "--wait=settled")...)
 	first := key.budget()
 
-	for _, step := range []string{"a lower limit", "the same command again"} {
-		n.says(t, 0, []string{"as before"}, key.sets("2", owner, "--to=Acme, Inc.", "--wait=settled")...)
+	lower := key.sets("2", owner, "--to=Acme, Inc.", "--wait=settled")
+	liar := n.keeper(refusal)
+	n.says(t, 1, []string{"as before", "refused"}, append(slices.Clone(lower), "--node", liar.address)...)
+	n.release(liar)
+	n.says(t, 0, []string{"as before", "continues an earlier call"}, lower...)
 
-		if got := key.budget(); got.Expires != first.Expires || !slices.Contains(got.Payees, n.treasury) {
-			t.Errorf("%s: got %+v, want the contact as a payee and the end %d", step, got, first.Expires)
-		}
+	if got := key.budget(); got.Expires != first.Expires || !slices.Contains(got.Payees, n.treasury) {
+		t.Errorf("got %+v, want the contact as a payee and the end %d", got, first.Expires)
+	}
+
+	n.says(t, 0, []string{"extends the budget"}, lower...)
+
+	if got := key.budget(); got.Expires <= first.Expires {
+		t.Errorf("the same terms after a success: got the end %d, want one after %d", got.Expires, first.Expires)
 	}
 
 	buyer, owner := n.payer("buyer")

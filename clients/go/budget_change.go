@@ -2,20 +2,10 @@ package client
 
 import (
 	"context"
-	"fmt"
-	"net/url"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-)
-
-const (
-	// repeatWindow is for how many seconds after a change the same terms count as a retry, and do not extend a budget.
-	repeatWindow = 3600
-	// maxRecentOpenings bounds the search for that change. Only openings in other mints can be newer.
-	maxRecentOpenings = 16
 )
 
 // defaultEnd returns the end of the last whole period within 366 days. A remainder after it would have a whole limit.
@@ -33,12 +23,12 @@ func (b *Budget) defaultEnd(replaced *StandingSession, now int64) int64 {
 }
 
 // end returns when the budget ends if it is set now. The old end is a node's word, so the default caps it.
-func (b *Budget) end(replaced *StandingSession, now int64, isRetry bool) int64 {
+func (b *Budget) end(replaced *StandingSession, now int64) int64 {
 	if b.Life != 0 {
 		return now + int64(b.Life/time.Second)
 	}
 
-	if replaced != nil && replaced.Expires > now && (isRetry || !b.hasTermsOf(replaced)) {
+	if replaced != nil && replaced.Expires > now && !b.hasTermsOf(replaced) {
 		return min(replaced.Expires, b.defaultEnd(replaced, now))
 	}
 
@@ -51,31 +41,45 @@ func (b *Budget) hasTermsOf(s *StandingSession) bool {
 		slices.Equal(b.actions(), slices.Sorted(slices.Values(withoutCancel(s.Actions))))
 }
 
-// isRetry reports whether setting a budget repeats a recent change that has not extended the session. It asks the node
-// and not the outbox, because a caller also retries after a failed wait, or from another machine.
-func (o *Owner) isRetry(ctx context.Context, b *Budget, s *StandingSession, now int64) (bool, error) {
-	if s == nil || b.Life != 0 || !b.hasTermsOf(s) {
-		return false, nil
+// PlanBudget is [Client.PlanBudget] for the owner's outbox. If that has a failed change which has taken effect all the
+// same, an equal call continues it instead of extending the budget.
+func (o *Owner) PlanBudget(ctx context.Context, b Budget) (*BudgetPlan, error) {
+	plan, err := o.Node.PlanBudget(ctx, o.File, b)
+	if err != nil || plan.Replaced == nil || b.Life != 0 {
+		return plan, err
 	}
 
-	since := now - repeatWindow
-	filter := url.Values{"kind": {"session"}, "with": {b.Wallet.String()}, "since": {strconv.FormatInt(since, 10)}}
+	var failed []*intent.Signed
 
-	page, err := o.Node.History(ctx, b.Key, filter, maxRecentOpenings, "")
-	if err != nil {
-		return false, fmt.Errorf("reading the key's recent changes: %w", err)
-	}
-
-	for _, row := range only(page.History, func(row Happening) bool { return row.ID != nil }) {
-		opening, err := o.show(ctx, *row.ID)
-		if err != nil {
-			return false, fmt.Errorf("reading the key's recent changes: %w", err)
+	if o.box != nil {
+		if failed, err = o.box.failedOpenings(); err != nil {
+			return nil, err
 		}
-
-		if i := opening.signed; i.From == b.Wallet && i.Nonce == s.Nonce {
-			return i.Replaces != 0 && i.Created > since && i.Ends < b.defaultEnd(s, i.Created), nil
-		}
+	} else if o.Unanswered != nil {
+		failed = o.Unanswered()
 	}
 
-	return false, nil
+	for _, s := range failed {
+		plan.continueChange(s.Intent)
+	}
+
+	return plan, nil
+}
+
+// continueChange makes the draft the repeat of a failed change, if that has its terms and the listed session's end.
+func (p *BudgetPlan) continueChange(failed intent.Intent) {
+	listed, again := p.Replaced, *p.Draft
+	again.Replaces = failed.Replaces
+
+	isCurrent := failed.Nonce == listed.Nonce || failed.Replaces == listed.Nonce
+	if failed.Replaces == 0 || !isCurrent || failed.Ends != listed.Expires || !sameTerms(failed, again) {
+		return
+	}
+
+	p.Draft.Ends = min(p.Draft.Ends, failed.Ends)
+	p.Draft.Expires = min(p.Draft.Expires, p.Draft.Ends)
+
+	if failed.Expires > p.Draft.Created { // An outbox continues no expired opening, so that one is replaced.
+		p.Draft.Replaces = failed.Replaces
+	}
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -104,29 +105,46 @@ func TestAChangeOfABudgetKeepsItsEnd(t *testing.T) {
 	}
 }
 
-func TestTheSameTermsAreARetryForAnHourAfterAChange(t *testing.T) {
-	for age, isKept := range map[time.Duration]bool{time.Minute: true, 61 * time.Minute: false} {
-		p := newPayer(t)
-		b := p.budget()
-		listed := p.spentBudget(b.Key, b.Mint)
+func TestOnlyTheRepeatOfAFailedChangeKeepsTheEnd(t *testing.T) {
+	for _, failure := range []string{"none", "a lost answer", "an aborted wait"} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPayer(t)
+			b := p.budget()
+			wallet := &Wallet{StandingSessions: []StandingSession{p.spentBudget(b.Key, b.Mint)}}
+			listed := &wallet.StandingSessions[0]
+			owner := p.list(wallet)
 
-		change, err := b.Draft(p.file, p.now.Add(-age), &listed)
-		if err != nil {
-			t.Fatal(err)
-		}
+			p.lose = failure == "a lost answer"
+			first := owner.SetBudget(t.Context(), b)
 
-		signed, err := intent.Sign(p.key, p.net, *change)
-		if err != nil {
-			t.Fatal(err)
-		}
+			if failure == "an aborted wait" {
+				ctx, cancel := context.WithCancel(t.Context())
+				cancel()
 
-		p.set(signed, Pending) // The history lists it, and its status needs no receipt.
-		listed.Nonce, listed.MaxVolume, listed.Payees, listed.Actions = change.Nonce, b.Limit, b.Payees, change.Actions
+				if _, err := owner.Node.AwaitSession(ctx, p.file, *first.ID, nil); err == nil {
+					t.Fatal("the aborted wait: got no error, want one")
+				}
+			}
 
-		plan, err := p.list(&Wallet{StandingSessions: []StandingSession{listed}}).Node.PlanBudget(t.Context(), p.file, b)
-		if err != nil || (plan.Draft.Ends == listed.Expires) != isKept {
-			t.Errorf("after %s: got %+v, %v, want the end kept: %t", age, plan, err, isKept)
-		}
+			p.set(first.Signed, Settled)
+			listed.Nonce, listed.MaxVolume = first.Signed.Nonce, b.Limit
+			listed.Payees, listed.Actions = b.Payees, first.Signed.Actions
+
+			pause(t.Context(), time.Minute)
+
+			again := owner.SetBudget(t.Context(), b)
+			if failure != "none" {
+				if again.Err != nil || again.Signed.Sig != first.Signed.Sig || again.Signed.Ends != listed.Expires {
+					t.Fatalf("after %s: got %+v, want the first change, which ends at %d", failure, again, listed.Expires)
+				}
+
+				again = owner.SetBudget(t.Context(), b)
+			}
+
+			if again.Err != nil || again.Signed.Ends <= listed.Expires {
+				t.Errorf("after the failure %q and a success: got %+v, want an extension", failure, again)
+			}
+		})
 	}
 }
 

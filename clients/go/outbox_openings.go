@@ -109,12 +109,35 @@ func (o *Outbox) findEqualOpening(draft *intent.Intent) (newest *record, hasFail
 		return nil, false
 	}
 
-	_, err := os.Stat(o.dropPath(newest.name))
 	isRevoked := slices.ContainsFunc(revokes, func(r *record) bool {
 		return r.suffix == sentSuffix && !r.written.Before(newest.written)
 	})
 
-	return newest, !isRevoked && (newest.suffix == openSuffix || err == nil)
+	return newest, !isRevoked && o.hasFailed(newest)
+}
+
+// hasFailed reports whether the last call or wait for an opening has ended without a success.
+func (o *Outbox) hasFailed(r *record) bool {
+	_, err := os.Stat(o.dropPath(r.name))
+	return r.suffix == openSuffix || err == nil
+}
+
+// failedOpenings returns the last signature of each opening that has failed.
+func (o *Outbox) failedOpenings() (list []*intent.Signed, _ error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	if err := o.load(); err != nil {
+		return nil, err
+	}
+
+	for _, r := range o.unnamed {
+		if r.isOpening() && o.hasFailed(r) {
+			list = append(list, r.last())
+		}
+	}
+
+	return list, nil
 }
 
 // hasRun reports whether an opening that its caller takes for done needs no further care: a node has it, a quorum has

@@ -11,16 +11,15 @@ from ._arguments import check_number
 from ._node import reading_answer
 from ._owner import Owner
 from ._periods import Period, bounds
+from ._repeats import failed_openings
 from ._standing import MAX_LIFE, payee_bytes
 from .errors import IntentError
 from .intent import Intent
-from .sessions import Session, window_of
+from .sessions import Session, terms_of, window_of
 
 type Payees = Iterable[str] | Literal["anyone"]
 
 _SIGNATURE_LIFE = 600  # seconds; a node can keep a refused signature for so long
-_REPEAT_WINDOW = 3600  # seconds after a change in which the same terms count as its retry, and do not extend a budget
-_MAX_RECENT_OPENINGS = 16  # bounds the search for that change; only openings in other mints can be newer
 
 
 def budget_terms(payees: Payees, period: Period | None, actions: Iterable[str]) -> Intent:
@@ -58,8 +57,9 @@ def draft_budget(owner: Owner, change: Change) -> Intent:
         raise IntentError("bad_encoding", "ends", "cannot be combined with lifetime")
 
     first = _draft(owner, change, None)
+    failed = _failed_changes(owner, first) if change.lifetime is None and change.ends is None else []
     with reading_answer():
-        listed = _settled_session(owner, first)
+        listed = _settled_session(owner, first, failed)
     if listed is None:
         owner.await_order()  # The key may have just been revoked.
         return _draft(owner, change, None)
@@ -73,10 +73,12 @@ def draft_budget(owner: Owner, change: Change) -> Intent:
         raise IntentError("bad_encoding", "actions", "must be specified, because the key's budget can only buy")
 
     draft = _draft(owner, change, listed)
-    with reading_answer():
-        if change.lifetime is None and change.ends is None and _keeps_end(owner, draft, listed):
-            draft["ends"] = min(draft["ends"], listed.expires)
-            draft["expires"] = min(draft["expires"], draft["ends"])
+    repeated = next((i for i in failed if i["nonce"] == listed.nonce), None)
+    if repeated or (change.lifetime is None and change.ends is None and _changes_terms(draft, listed)):
+        draft["ends"] = min(draft["ends"], listed.expires)
+        draft["expires"] = min(draft["expires"], draft["ends"])
+    if repeated and repeated["expires"] > draft["created"]:  # An expired opening is not continued, but replaced.
+        draft["replaces"] = repeated["replaces"]
     return draft
 
 
@@ -105,29 +107,22 @@ def _default_end(period: Period | None, replaced: Session | None, now: int) -> i
     return bounds(period, start, now + MAX_LIFE)[0] if period else now + MAX_LIFE
 
 
-def _keeps_end(owner: Owner, draft: Intent, listed: Session) -> bool:
-    """Reports whether a draft changes a session's terms, or retries a recent change that has not extended it.
-
-    The outbox cannot tell a retry, because a caller also retries after a failed wait, or from another machine."""
+def _changes_terms(draft: Intent, listed: Session) -> bool:
     old = listed.max_volume, {*listed.payees}, {*listed.actions} - {"cancel"}
-    if old != (draft["max_volume"], {*draft.get("payees", ())}, {*draft["actions"]}):
-        return True
-
-    since = draft["created"] - _REPEAT_WINDOW
-    query = f"kind=session&with={draft['from']}&since={since}&limit={_MAX_RECENT_OPENINGS}"
-    rows = owner.client._ask(f"/api/wallets/{listed.key}/history?{query}")["history"]
-    for row in rows[:_MAX_RECENT_OPENINGS]:
-        _, last = owner.client._proven(row["id"])
-        if (last["from"], last["nonce"]) == (draft["from"], listed.nonce):
-            is_recent_change = "replaces" in last and last["created"] > since
-            return bool(is_recent_change and last["ends"] < _default_end(listed.period, listed, last["created"]))
-    return False
+    return old != (draft["max_volume"], {*draft.get("payees", ())}, {*draft["actions"]})
 
 
-def _settled_session(owner: Owner, draft: Intent) -> Session | None:
-    """Returns the live session of a draft's key and mint, once no other change of it is under way."""
+def _failed_changes(owner: Owner, draft: Intent) -> list[Intent]:
+    """Returns the stored changes to a draft's terms whose caller was told of a failure."""
+    changes = (i for i in failed_openings(owner.client, draft) if "replaces" in i)
+    return [i for i in changes if terms_of(i) == terms_of(draft | {"replaces": i["replaces"]})]
+
+
+def _settled_session(owner: Owner, draft: Intent, failed: list[Intent]) -> Session | None:
+    """Returns the live session of a draft's key and mint, once no change is under way but those that it repeats."""
     listed, opens, revokes = owner.changes(draft["to"])
-    changes = [s for s in opens if s.signed["mint"] == draft["mint"]] + revokes
+    own = {i["sig"] for i in failed}
+    changes = [s for s in opens if s.signed["mint"] == draft["mint"] and s.signed["sig"] not in own] + revokes
     if waiting := [s.status.id for s in changes if not s.status.stalled]:
         for id in waiting:
             owner._settles(id)

@@ -64,9 +64,20 @@ def end_openings(client: Sender, revoke: Intent) -> None:
             client.outbox.forget(record.reference)
 
 
+def failed_openings(client: Sender, draft: Intent) -> list[Intent]:
+    """Returns the signatures of the openings for a draft's key that have failed, also if they have expired since."""
+    records = client.outbox._with_prefix(_openings_of(draft))
+    return [i for record in records if _has_failed(client, record) for i in record.attempts]
+
+
 def _is_in_doubt(client: Sender, opening: Record) -> bool:
-    """Reports whether an opening can still count, and the last that its caller has heard of it is a failure."""
-    if opening.stage in ("new", "taken", "foreign") or all(i["expires"] <= time.time() for i in opening.attempts):
+    """Reports whether an opening has failed, and can still count."""
+    return any(i["expires"] > time.time() for i in opening.attempts) and _has_failed(client, opening)
+
+
+def _has_failed(client: Sender, opening: Record) -> bool:
+    """Reports whether the last that its caller has heard of an opening is a failure."""
+    if opening.stage in ("new", "taken", "foreign"):
         return False
     return not any(client.outbox._kept_receipt(client._id(i)) for i in opening.attempts)
 

@@ -51,17 +51,41 @@ class Budgets(WithBudgets):
         (session,) = self.start().sessions(WALLET.address)
         self.assertEqual((session.used, session.left), (5_005_000, 0))
 
-    def test_a_change_and_its_retry_keep_the_end_and_the_same_terms_extend_it_later(self) -> None:
+    def test_a_change_keeps_the_end_and_the_same_terms_then_extend_it(self) -> None:
         first = self.set(lifetime=2 * DAY)
-        self.assertEqual(self.sign("2")["ends"], first["ends"], "a lower limit")
-        self.assertEqual(self.set("2")["ends"], first["ends"], "its retry while it is pending")
-        self.assertEqual(self.set("2")["ends"], first["ends"], "its retry after it has settled")
+        self.assertEqual(self.set("2")["ends"], first["ends"], "a lower limit")
         self.assertEqual(self.set("2", payees="anyone")["ends"], first["ends"], "other payees")
         wide = {"payees": "anyone", "actions": ["pay", "buy"]}
         self.assertEqual(self.set("2", **wide)["ends"], first["ends"], "other actions")
+        self.assertEqual(self.set("2", **wide)["ends"], first["created"] + 366 * DAY, "the same terms")
 
-        self.world.sleep(HOUR + 1)
-        self.assertEqual(self.set("2", **wide)["ends"], first["created"] + 366 * DAY, "the same terms later")
+    def test_the_repeat_of_a_failed_change_keeps_the_end(self) -> None:
+        post = self.node.post
+
+        def lose_answer(amount: str) -> None:
+            def unanswered(*args: Any) -> None:
+                post(*args)
+                raise ConnectionResetError
+
+            with mock.patch.object(self.node, "post", unanswered):
+                self.assertRaises(ConnectionResetError, self.sign, amount)
+
+        def fail_wait(amount: str) -> None:
+            signed, client = self.sign(amount), self.start()
+            with mock.patch.object(self.node, "get", side_effect=KeyboardInterrupt):
+                self.assertRaises(KeyboardInterrupt, client.wait_for_session, signed)
+
+        for fail in lose_answer, fail_wait:
+            for pause in 0, 60, HOUR:
+                with self.subTest(fail.__name__, pause=pause):
+                    first = self.set(lifetime=2 * DAY)
+                    fail("2")
+                    self.world.sleep(pause)
+
+                    again = self.set("2")
+                    self.assertEqual(again["ends"], first["ends"])
+                    self.assertEqual(again["replaces"] == first["nonce"], pause < HOUR, "it is the stored intent")
+                    self.assertGreater(self.set("2")["ends"], first["ends"], "the same terms after the success")
 
     def test_the_same_terms_extend_a_new_budget_and_ends_sets_the_end(self) -> None:
         first = self.set(lifetime=2 * DAY)

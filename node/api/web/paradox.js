@@ -10888,9 +10888,46 @@ async function closeEarlier({ settings }, key, { id, signed, state }) {
   }
 }
 
+// packages/client/dist/openings.js
+var repeatTime = 3600;
+var asFailedOpening = (record, now) => ({ ...inStage(record, "refused"), retryUntil: Math.floor(now / 1e3) + repeatTime });
+var awaitsRepeat = (r) => !r.named && (isFailedOpening(r) || isUnfinished(r));
+async function findRepeatedOpening(settings, plan) {
+  const { network, store, clock } = settings;
+  const now = BigInt(Math.floor(clock.now() / 1e3));
+  const isEqual3 = (record) => {
+    const intent = parseIntentText(network, record.text);
+    return !hasLapsed(record, intent, now) && isBuiltBy(network, intent, plan.build);
+  };
+  return (await store.active()).find((r) => awaitsRepeat(r) && isEqual3(r))?.reference;
+}
+async function failedOpenings({ network, store }) {
+  const intents = (await store.active()).filter(awaitsRepeat).map((record) => parseIntentText(network, record.text));
+  return intents.filter((intent) => intent.kind === "session");
+}
+async function keepFailedOpening(settings, store, id, reported) {
+  const stored = (await store.active([id])).filter((record) => record.id === id);
+  const kept = stored.find((record) => !isHold(record));
+  const sent = kept ?? reported ?? stored[0];
+  if (sent === void 0 || sent.named || settings.turns.active.has(sent.reference) || kept !== void 0 && isFailedOpening(kept)) {
+    return;
+  }
+  if (parseIntentText(settings.network, sent.text).kind === "session") {
+    const deleted = { ...sent, ...isHold(sent) && { reference: randomReference(), wish: "session []" } };
+    delete deleted.revision;
+    await store.set(asFailedOpening(kept ?? deleted, settings.clock.now()));
+  }
+}
+async function closeProvenOpening(settings, store, id) {
+  for (const record of await store.active([id])) {
+    if (record.id === id && isFailedOpening(record) && !settings.turns.active.has(record.reference)) {
+      await store.set(inStage(record, "taken"));
+    }
+  }
+}
+
 // packages/client/dist/budgets.js
 var signatureLife = 600;
-var repeatWindow = 3600;
 var termsOf = (maxVolume, payees2 = [], actions2 = []) => [maxVolume, [...payees2].sort(), actions2.filter((action) => action !== "cancel").sort()].join(";");
 function lastBoundary(period, start, now) {
   return periodAt(period, start, now + maxStandingLife).start;
@@ -10904,6 +10941,8 @@ var Budget = class {
   replaced;
   /** The end of that session, if the call keeps it. */
   keptEnd = Infinity;
+  /** The change that has given that session its terms, if it has failed for its caller. */
+  failed;
   /** Throws if the terms are wrong. */
   constructor(settings, wish, key, now) {
     this.settings = settings;
@@ -10928,14 +10967,14 @@ var Budget = class {
   get replaces() {
     return this.replaced !== void 0;
   }
-  /** Returns the intent. Under the nonce of the listed session, it is the opening of that one, whose answer a caller may have lost. */
+  /** Returns the intent. Under the nonce of the listed session, it is that one's own, whose answer may be lost. */
   build(nonce, created) {
     const { network, file } = this.settings;
     const { signer, mint, maxVolume, payees: payees2, period, actions: actions2 = ["pay"] } = this.wish;
     const ends2 = this.endOf(Number(created));
     const window = file.params.slice_ms === void 0 ? 0 : Math.ceil(file.params.max_wait_ms / 1e3);
     const lifetime = Math.min(Math.max(signatureLife, 2 * window), file.maxAge.default, ends2 - Number(created));
-    const replaces = this.replaced?.nonce === nonce ? void 0 : this.replaced?.nonce;
+    const replaces = this.replaced?.nonce === nonce ? this.failed?.replaces : this.replaced?.nonce;
     const terms = { key: this.key, mint, maxVolume, payees: payees2, period, actions: actions2, replaces, ends: BigInt(ends2) };
     return createBudgetIntent(network, { ...terms, from: signer.address, nonce, created, lifetime });
   }
@@ -10948,7 +10987,8 @@ var Budget = class {
     const { listed, opens, revokes } = await owner.changes(this.key);
     const current = listed.find((s) => s.key === this.key && s.mint === mint && s.expires > now && !isSpent(s));
     this.replaced = current?.standing;
-    if (current?.standing !== void 0 && await this.keepsEnd(owner, current, draft)) {
+    this.failed = await this.findFailedChange(draft);
+    if (current?.standing !== void 0 && this.keepsEnd(current, draft)) {
       this.keptEnd = current.expires;
     }
     const moving = [...opens.filter(({ intent }) => intent.kind === "session" && intent.mint === mint), ...revokes].filter((s) => s.state === "accepted" || !isStalled(s) && (s.why === void 0 || s.why.code === "deferred"));
@@ -10972,18 +11012,19 @@ var Budget = class {
     }
     return void 0;
   }
-  /** Reports whether the call specifies no end, and changes a session's terms or retries a recent change. */
-  async keepsEnd(owner, current, draft) {
+  /** Returns the stored change that has failed for its caller, and has set the listed session all the same. */
+  async findFailedChange({ from, to, mint }) {
+    const isListed2 = (i) => i.from === from && i.to === to && i.mint === mint && i.nonce === this.replaced?.nonce;
+    return (await failedOpenings(this.settings)).find((i) => i.replaces !== void 0 && isListed2(i));
+  }
+  /** Reports whether the call specifies no end, and changes a session's terms or repeats a failed change. */
+  keepsEnd({ maxVolume, standing: standing2, actions: actions2 }, draft) {
     const { ends: ends2, lifetime, subscription } = this.wish;
     if (ends2 !== void 0 || lifetime !== void 0 || subscription) {
       return false;
     }
-    const { maxVolume, standing: standing2, actions: actions2 } = current;
-    if (termsOf(maxVolume, standing2.payees, actions2) !== termsOf(draft.maxVolume, draft.payees, draft.actions)) {
-      return true;
-    }
-    const last = await owner.recentOpening(this.key, standing2.nonce, Number(this.now) - repeatWindow);
-    return last?.replaces !== void 0 && last.ends < this.defaultEnd(Number(last.created));
+    const terms = termsOf(draft.maxVolume, draft.payees, draft.actions);
+    return this.failed !== void 0 || terms !== termsOf(maxVolume, standing2.payees, actions2);
   }
   defaultEnd(created) {
     const { period } = this.wish;
@@ -11203,7 +11244,6 @@ function afterProof({ stage, renews }, { proof }) {
 
 // packages/client/dist/owner.js
 var maxSessions = 16;
-var maxRecentOpenings = 16;
 var clockTolerance2 = 30n;
 var isHeld = (s) => s.state === "accepted" || s.confirmed !== void 0;
 var isTooLate = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && ["nonce_used", "equivocation"].includes(error.context.code);
@@ -11381,19 +11421,6 @@ var Owner = class {
   /** Asks what became of an intent. */
   status(id) {
     return fetchStatus(this.parts.settings, this.parts.nodes, id, this.signal);
-  }
-  /** Returns the wallet's settled opening for a key under a nonce, if it was signed after `since`, in unix seconds. */
-  async recentOpening(key, nonce, since) {
-    const { signer: { address: address2 }, signal } = this;
-    const path2 = `/api/wallets/${key}/history?kind=session&with=${address2}&since=${since}&limit=${maxRecentOpenings}`;
-    const ids = await this.parts.nodes.ask({ path: path2, signal }, (a) => a.objects("history").map((row) => row.id("id")));
-    for (const id of ids.slice(0, maxRecentOpenings)) {
-      const { intent } = await this.status(id);
-      if (intent?.kind === "session" && intent.from === address2 && intent.nonce === nonce) {
-        return intent.created > since ? intent : void 0;
-      }
-    }
-    return void 0;
   }
 };
 
@@ -13761,39 +13788,6 @@ function withDuplicate(error, twin) {
   }
   const [fact] = error.message.split(";");
   return Object.assign(error, { message: `${fact}; its nonce ${advice} (Paradox error ${error.code})` });
-}
-
-// packages/client/dist/openings.js
-var repeatTime = 3600;
-var asFailedOpening = (record, now) => ({ ...inStage(record, "refused"), retryUntil: Math.floor(now / 1e3) + repeatTime });
-async function findRepeatedOpening(settings, plan) {
-  const { network, store, clock } = settings;
-  const now = BigInt(Math.floor(clock.now() / 1e3));
-  const isEqual3 = (record) => {
-    const intent = parseIntentText(network, record.text);
-    return !hasLapsed(record, intent, now) && isBuiltBy(network, intent, plan.build);
-  };
-  return (await store.active()).find((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual3(r))?.reference;
-}
-async function keepFailedOpening(settings, store, id, reported) {
-  const stored = (await store.active([id])).filter((record) => record.id === id);
-  const kept = stored.find((record) => !isHold(record));
-  const sent = kept ?? reported ?? stored[0];
-  if (sent === void 0 || sent.named || settings.turns.active.has(sent.reference) || kept !== void 0 && isFailedOpening(kept)) {
-    return;
-  }
-  if (parseIntentText(settings.network, sent.text).kind === "session") {
-    const deleted = { ...sent, ...isHold(sent) && { reference: randomReference(), wish: "session []" } };
-    delete deleted.revision;
-    await store.set(asFailedOpening(kept ?? deleted, settings.clock.now()));
-  }
-}
-async function closeProvenOpening(settings, store, id) {
-  for (const record of await store.active([id])) {
-    if (record.id === id && isFailedOpening(record) && !settings.turns.active.has(record.reference)) {
-      await store.set(inStage(record, "taken"));
-    }
-  }
 }
 
 // packages/client/dist/sendings.js

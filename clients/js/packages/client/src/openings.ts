@@ -1,7 +1,7 @@
 // A refusal or a drop is a node's word, and that node may hold the session's key. If the repeat of an opening took another
 // nonce, the node could spend one budget after the other. So an opening without a reference keeps its record after a failure.
 import { parseIntentText } from '@phantom-paradox/core';
-import type { IntentId } from '@phantom-paradox/core';
+import type { IntentId, SessionIntent } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import { isHold } from './holds.js';
@@ -18,6 +18,8 @@ const repeatTime = 3600;
 export const asFailedOpening = (record: OutboxRecord, now: number): OutboxRecord =>
   ({ ...inStage(record, 'refused'), retryUntil: Math.floor(now / 1000) + repeatTime });
 
+const awaitsRepeat = (r: OutboxRecord): boolean => !r.named && (isFailedOpening(r) || isUnfinished(r));
+
 /** Returns the reference of the stored opening that a plan repeats: a failed or an uncertain one, whatever a node says of it. */
 export async function findRepeatedOpening(settings: Settings, plan: WishPlan): Promise<string | undefined> {
   const { network, store, clock } = settings;
@@ -27,7 +29,13 @@ export async function findRepeatedOpening(settings: Settings, plan: WishPlan): P
     return !hasLapsed(record, intent, now) && isBuiltBy(network, intent, plan.build);
   };
 
-  return (await store.active()).find((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual(r))?.reference;
+  return (await store.active()).find((r) => awaitsRepeat(r) && isEqual(r))?.reference;
+}
+
+/** Returns the stored openings that have failed or are uncertain. */
+export async function failedOpenings({ network, store }: Settings): Promise<SessionIntent[]> {
+  const intents = (await store.active()).filter(awaitsRepeat).map((record) => parseIntentText(network, record.text));
+  return intents.filter((intent) => intent.kind === 'session');
 }
 
 /** Stores an opening as failed that a node has taken, and that its caller has not seen succeed. `reported` is its record, if this client has sent it. */

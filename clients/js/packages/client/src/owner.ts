@@ -19,9 +19,6 @@ import type { SentIntent } from './plan.js';
 // The live sessions that a wallet can have (docs/spec/batch.md).
 const maxSessions = 16;
 
-// How many of a key's newest openings are searched for its terms. Only those in other mints can be newer.
-const maxRecentOpenings = 16;
-
 // In seconds.
 const clockTolerance = 30n;
 
@@ -259,20 +256,5 @@ export class Owner {
   /** Asks what became of an intent. */
   status(id: IntentId): Promise<IntentStatus> {
     return fetchStatus(this.parts.settings, this.parts.nodes, id, this.signal);
-  }
-
-  /** Returns the wallet's settled opening for a key under a nonce, if it was signed after `since`, in unix seconds. */
-  async recentOpening(key: Key, nonce: bigint, since: number): Promise<SessionIntent | undefined> {
-    const { signer: { address }, signal } = this;
-    const path = `/api/wallets/${key}/history?kind=session&with=${address}&since=${since}&limit=${maxRecentOpenings}`;
-    const ids = await this.parts.nodes.ask({ path, signal }, (a) => a.objects('history').map((row) => row.id('id')));
-
-    for (const id of ids.slice(0, maxRecentOpenings)) {
-      const { intent } = await this.status(id);
-      if (intent?.kind === 'session' && intent.from === address && intent.nonce === nonce) {
-        return intent.created > since ? intent : undefined;
-      }
-    }
-    return undefined;
   }
 }

@@ -35,24 +35,37 @@ test('a budget opens, and new terms replace it with what it has spent', async ()
   assert.deepEqual(listed, [{ maxVolume: 500n, used: 600n, standing: { nonce: second.nonce, payees: [], period: 'day', start, renews: start + day } }]);
 });
 
-test('a change and its retries keep the end, and the same terms extend it later', async () => {
-  const { client, ledger, clock, device } = standingWorld();
-  const endOf = async (terms, by = client) => (await by.setBudget({ ...budget, ...terms })).signed.ends;
+test('a change keeps the end, and the same terms then extend it', async () => {
+  const { client } = standingWorld();
+  const endOf = async (terms) => (await client.setBudget({ ...budget, ...terms })).signed.ends;
   const { signed: { ends, created } } = await client.setBudget({ ...budget, lifetime: 2 * day });
 
-  ledger.outage = 'after';
-  await assert.rejects(endOf({ maxVolume: 2n }), { code: core.PARADOX_ERROR__CLIENT__UNCERTAIN });
-  ledger.outage = undefined;
-  clock.time += 3000;
-  assert.equal(await endOf({ maxVolume: 2n }), ends, 'a lower limit whose answer was lost');
-  assert.equal(await endOf({ maxVolume: 2n }, device()), ends, 'the same from another machine');
+  assert.equal(await endOf({ maxVolume: 2n }), ends, 'a lower limit');
   assert.equal(await endOf({ maxVolume: 2n, payees: 'anyone' }), ends, 'other payees');
   const wide = { maxVolume: 2n, payees: 'anyone', actions: ['pay', 'buy'] };
   assert.equal(await endOf(wide), ends, 'other actions');
-
-  clock.time += 3_601_000;
-  assert.equal(await endOf(wide), created + BigInt(366 * day), 'the same terms later');
+  assert.equal(await endOf(wide), created + BigInt(366 * day), 'the same terms');
 });
+
+for (const failure of ['a lost answer', 'an aborted wait']) {
+  test(`the repeat of a change continues it after ${failure}`, async () => {
+    const { client, ledger, clock } = standingWorld();
+    const { signed: { ends, created } } = await client.setBudget({ ...budget, lifetime: 2 * day });
+    const lower = () => client.setBudget({ ...budget, maxVolume: 2n });
+
+    if (failure === 'a lost answer') {
+      ledger.outage = 'after';
+      await assert.rejects(lower(), { code: core.PARADOX_ERROR__CLIENT__UNCERTAIN });
+      ledger.outage = undefined;
+    } else {
+      await assert.rejects(client.waitForSession((await lower()).id, { signal: AbortSignal.abort() }));
+    }
+
+    clock.time += 3000;
+    assert.deepEqual([(await lower()).signed.ends, ledger.intents.size], [ends, 2]);
+    assert.equal((await lower()).signed.ends, created + BigInt(366 * day), 'the same terms after the success');
+  });
+}
 
 test('the same terms extend a new budget, a subscription extends any, and a node cannot exceed that', async () => {
   const { client, ledger } = standingWorld();
