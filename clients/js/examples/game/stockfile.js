@@ -134,7 +134,7 @@ function parseLine(fields, separator, token) {
  * @param {string} text
  */
 function readRoyalty(text) {
-  if (/^(0+([.,]0+)?)?$/.test(text)) return 0;
+  if (/^(0([.,]0+)?)?$/.test(text)) return 0; // "000" is the rest of a price such as 1,000.
   if (/^[\d.,]+$/.test(text)) {
     throw new Error(
       `the royalty "${text}" has no percent sign; write it like 5%, also in a spreadsheet's cell, ` +

@@ -44,6 +44,8 @@ test('a fault names its line and its remedy', () => {
     ['\narrow-,1,000,4', /line 2: .*comma within a number/],
     ['arrow-,1e3,4', /"1e3" is not a whole number/],
     ['arrow-,5,1,5', /royalty "5" has no percent sign/],
+    ['crown,1,1,000', /comma within a number/],
+    ['crown,1,25,000.00', /comma within a number/],
     ['arrow-,5,1,0.05', /royalty "0.05" has no percent sign/],
     ['arrow-;5;1;0,05', /royalty "0,05" has no percent sign/],
     ['arrow-,5,1,2,5%', /decimal comma splits/],
