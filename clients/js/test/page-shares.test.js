@@ -113,6 +113,23 @@ test("a stranger's split pays no request that it shorts, and shows no more than 
   await fits(payer, 'split-activity');
 });
 
+test("a stranger's many refunds of its own share do not hold up the list of a payee", bounded, async (t) => {
+  const { id } = await stage.pay(ann, studio, '2', { memo: 'flood', shares: { [platform.address]: '1' } });
+  const memo = `refund ${id.slice('bafkrei'.length)}`.slice(0, 47);
+  const refunds = await Promise.all(
+    Array.from({ length: 40 }, (_, k) => stage.pay(platform, ann, 1n, { memo: `${memo} ${k}` })),
+  );
+
+  const read = new Set();
+  const count = (page) => page.on('request', (r) => read.add(refunds.find((one) => r.url().includes(one.id))?.id));
+  const page = await stage.open(t, studio, stage.address, count);
+  await page.click('#tab-request');
+  const row = page.locator('#received li', { hasText: 'flood' });
+  await row.getByRole('button', { name: 'Refund' }).waitFor();
+  assert.ok(read.size < refunds.length, `the page has asked for ${read.size} of ${refunds.length} refunds, want fewer`);
+  assert.doesNotMatch(await row.innerText(), /still holds/);
+});
+
 test('a player resells at a new price, which keeps the royalty and a commission', slow, async (t) => {
   const item = await issue('sword');
   const seller = await stage.open(t, ann);

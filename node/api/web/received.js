@@ -5,6 +5,7 @@ import { short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { listHistory } from "./history.js";
 import { nodeLink } from "./links.js";
+import { answerTimeout } from "./live.js";
 import { client, money } from "./network.js";
 import { explain, report } from "./notice.js";
 import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__UNREADABLE, isParadoxError } from "./paradox.js";
@@ -124,10 +125,12 @@ const list = poll(
     const { found, gap } = await findReceived({ to, ...(memo && { memo }) }, listed);
 
     const [payments, rows] = [/** @type {ListedPayment[]} */ ([]), /** @type {HTMLElement[]} */ ([])];
+    const deadline = AbortSignal.timeout(answerTimeout); // Other payees' histories can delay the list only so long.
     for (const { id, intent, accepted, share } of found) {
       if (intent.kind === "pay") {
         await recogniseRefund(intent);
-        const payment = await withRefunds({ id, from: intent.from, intent, accepted, state: "settled", payees: [to] });
+        const settled = { id, from: intent.from, intent, accepted, payees: [to] };
+        const payment = await withRefunds({ ...settled, state: "settled" }, deadline);
         payments.push(payment);
         rows.push(drawReceived(payment, found));
       } else if (share) {
@@ -140,7 +143,8 @@ const list = poll(
     if (signer?.address !== to || search.value.trim() !== memo) return undefined; // Another run follows.
     const empty = memo ? "No settled payment has this reference." : "Nothing yet.";
     showRows(at("received"), rows, empty);
-    return payments.some(({ refunds }) => refunds?.some((refund) => refund.state !== "settled")) ? refundPause : undefined;
+    const own = payments.flatMap(({ refunds = [] }) => refunds.filter(({ signed }) => signed.from === to));
+    return own.some((refund) => refund.state !== "settled") ? refundPause : undefined;
   },
   (error) => showRows(at("received"), [], explain(error)),
 );

@@ -3,6 +3,7 @@ import { signer } from "./account.js";
 import { button, short } from "./controls.js";
 import { make } from "./dom.js";
 import { nodeLink } from "./links.js";
+import { answerTimeout } from "./live.js";
 import { client, money } from "./network.js";
 import { fillRefund } from "./pay.js";
 import { partOf, partsOfPayment } from "./payees.js";
@@ -15,9 +16,13 @@ import { isRefund } from "./refundmemo.js";
  * @property {string[]} payees are the wallets whose parts count. A payer can add shares for anyone else, even for a
  * second wallet of its own.
  * @property {Refund[]} [refunds] are those of every wallet that it has paid, once they have been read.
+ * @property {string[]} [unread] are the wallets that may have further refunds.
  */
 
 /** @typedef {ConfirmedPayment & Listing} ListedPayment */
+
+/** How many refunds are read of a wallet that is not a listed payee. Any payer can name one that has very many. */
+const mostOfOthers = 10;
 
 /** The refunds of the payments that are refunded in full and for good, by their ids. @type {Map<string, Refund[]>} */
 const refunded = new Map();
@@ -59,8 +64,9 @@ export const isRefunded = (payment) => payment.payees.every((wallet) => heldBy(p
  * @param {string[]} wallets
  */
 export function describeHolders(payment, wallets) {
-  const { intent, refunds } = payment;
-  const holders = intent.shares && refunds ? wallets.filter((wallet) => heldBy(payment, wallet) > 0n) : [];
+  const { intent, refunds, unread = [] } = payment;
+  const known = intent.shares && refunds ? wallets.filter((wallet) => !unread.includes(wallet)) : [];
+  const holders = known.filter((wallet) => heldBy(payment, wallet) > 0n);
   const held = holders.map((wallet) => `${short(wallet)} still holds ${money(heldBy(payment, wallet), intent.mint)}.`);
   return held.length > 0 ? `Each recipient refunds only its own part. ${held.join(" ")}` : "";
 }
@@ -82,26 +88,33 @@ export function describeRefunds(payment) {
 /**
  * Returns a payment with its refunds, if it is settled. Where the node cannot tell, the attempt to refund it says so.
  * @param {ListedPayment} payment
+ * @param {AbortSignal} [signal] ends the search for the refunds of wallets that are not listed payees.
  * @returns {Promise<ListedPayment>}
  */
-export async function withRefunds(payment) {
+export async function withRefunds(payment, signal = AbortSignal.timeout(answerTimeout)) {
   const { id, state, accepted } = payment;
   if (state !== "settled" || accepted === undefined) return payment;
   if (refunded.has(id)) return { ...payment, refunds: refunded.get(id) };
 
-  /** @type {Refund[]} */
-  const refunds = [];
+  const [refunds, unread] = [/** @type {Refund[]} */ ([]), /** @type {string[]} */ ([])];
   const wallets = partsOfPayment(payment.intent).map(({ to }) => to);
-  try {
-    for (const from of wallets) {
-      for await (const refund of client.refunds({ ...payment, accepted }, { from })) refunds.push(refund);
+  for (const from of wallets) {
+    const isListed = payment.payees.includes(from);
+    const most = isListed ? Infinity : refunds.length + mostOfOthers;
+    try {
+      for await (const refund of client.refunds({ ...payment, accepted }, isListed ? { from } : { from, signal })) {
+        if (refunds.push(refund) > most) throw new Error("The wallet has too many refunds.");
+      }
+    } catch {
+      unread.push(from);
     }
-  } catch {
-    // Those that were found, now or before, are shown.
-    refunds.push(...(payment.refunds ?? []).filter((known) => refunds.every((found) => found.id !== known.id)));
   }
 
-  const listed = { ...payment, refunds };
+  // Those that were found, now or before, are shown.
+  const earlier = (payment.refunds ?? []).filter(({ signed }) => unread.includes(signed.from));
+  refunds.push(...earlier.filter((known) => refunds.every((found) => found.id !== known.id)));
+
+  const listed = { ...payment, refunds, unread };
   if (isRefunded({ ...listed, payees: wallets })) refunded.set(id, refunds);
   return listed;
 }
