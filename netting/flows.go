@@ -53,6 +53,14 @@ func (f *Flows) wallet(name string) uint32 {
 // Add adds one payment. One that a wallet makes to itself is submitted volume and moves nothing.
 func (f *Flows) Add(from, to string, amount uint64) { f.AddSum(from, to, FromUint64(amount)) }
 
+// AddShare adds a share of a payment or a sale, which is owed but is not a payment of its own.
+func (f *Flows) AddShare(from, to string, amount uint64) {
+	payments := f.Payments
+
+	f.Add(from, to, amount)
+	f.Payments = payments
+}
+
 // AddFee adds the fee of a payment, which is owed but is not a payment of its own. All fees go to one account.
 func (f *Flows) AddFee(from, account string, amount uint64) {
 	_, isKnown := f.number[account]
@@ -101,7 +109,7 @@ func FlowsOf(c *Case, o *Outcome, asset string) *Flows {
 		}
 		for _, s := range m.Shares {
 			if m.Asset == asset && s.Amount > 0 {
-				f.Add(m.From, s.To, s.Amount)
+				f.AddShare(m.From, s.To, s.Amount)
 			}
 		}
 		if m.Asset == asset && m.Fee > 0 {

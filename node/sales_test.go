@@ -49,6 +49,7 @@ func TestThePagesShowSalesAndWhoGetsWhat(t *testing.T) {
 	byBid := resale(1000)
 	byBid.To = &ben.Public
 	bought := c.purchase(ann, ben, byBid)
+	sold := fmt.Sprint(c.nodes[0].status.Status().Height)
 
 	ofStudio := "/catalogue/" + studio.Public.String()
 	wantFigures := func() {
@@ -72,6 +73,7 @@ func TestThePagesShowSalesAndWhoGetsWhat(t *testing.T) {
 	c.wantText("/intent/"+bought.String(),
 		`Who gets what Seller \S+ 9\.3 .*Royalty to the issuer \S+ 0\.5 .*Together 10 `, "Payee")
 	c.wantText("/wallet/"+studio.Public.String(), `royalty : sword-1 &#43;0\.5 `, "share of")
+	c.wantText("/wallet/"+studio.Public.String()+"/"+sold, `royalty .* sword-1: 0\.5 `, "share of")
 	c.wantText("/wallet/"+platform.Public.String(), `share of a sale : sword-1 &#43;0\.2 `, "royalty")
 
 	paid := c.take(0, c.sign(ann, intent.Intent{
@@ -87,6 +89,7 @@ func TestThePagesShowSalesAndWhoGetsWhat(t *testing.T) {
 	c.wantText("/wallet/"+ann.Public.String(), `pay −9 .* share of a payment −1 `, "royalty")
 	c.wantText("/wallet/"+platform.Public.String()+"/"+height, `share of a payment .* 1 `, "royalty")
 	c.wantText("/round/"+height, `plus 1 \S+ in 1 share`, "including")
+	c.wantText("/round/"+height, "1 payment between 3 wallets", "2 payments")
 
 	if page := c.page("/round/" + height); !strings.Contains(page, `href="/wallet/`+platform.Public.String()) {
 		t.Errorf("got %s, want a picture with the wallet that has a share", page)
