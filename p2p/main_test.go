@@ -20,6 +20,7 @@ func TestMain(m *testing.M) {
 		// A search for a router that maps ports ends after five seconds, whatever the host does.
 		goleak.IgnoreAnyFunction("github.com/koron/go-ssdp.Search"),
 		goleak.IgnoreAnyFunction("github.com/caddyserver/certmagic.(*Cache).maintainAssets"), // p2p-forge does not stop it
+		goleak.IgnoreTopFunction("github.com/caddyserver/certmagic.(*Cache).maintainAssets.func2"),
 	)
 }
 
