@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -26,6 +27,31 @@ type shareFlag struct {
 
 // divide takes the shares of the flag out of the price of a payment or an ask.
 func (f shareFlag) divide(k *intentSubmitter, i *intent.Intent) (*intent.Intent, error) {
+	parts, err := f.parts(k)
+	if err != nil {
+		return nil, err
+	}
+
+	return draft.WithShares(k.net, i, parts...)
+}
+
+// checkOwnPart refuses an ask whose royalty would cut into a part that the flag gives the seller.
+func (f shareFlag) checkOwnPart(ctx context.Context, k *intentSubmitter, ask *intent.Intent) error {
+	parts, err := f.parts(k)
+	if err != nil || !slices.ContainsFunc(parts, func(p draft.Part) bool { return p.To == ask.From }) {
+		return err
+	}
+
+	if k.node != nil { // Offline, the ask has its royalty already.
+		if ask, err = k.node.AddRoyalty(ctx, k.net, ask); err != nil {
+			return err
+		}
+	}
+
+	return draft.CheckOwnPart(k.net, ask, parts...)
+}
+
+func (f shareFlag) parts(k *intentSubmitter) ([]draft.Part, error) {
 	parts := make([]draft.Part, len(f.Share))
 
 	for n, text := range f.Share {
@@ -43,7 +69,7 @@ func (f shareFlag) divide(k *intentSubmitter, i *intent.Intent) (*intent.Intent,
 		parts[n].Size = size
 	}
 
-	return draft.WithShares(k.net, i, parts...)
+	return parts, nil
 }
 
 // withGivenRoyalty returns an ask with the royalty that the user has specified, because no node can be asked.

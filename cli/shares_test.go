@@ -201,6 +201,7 @@ func (m *marketplace) testResale(t *testing.T) {
 
 	ask := []string{"intent", "ask", axe, "10", "TUSD", "--key", m.seller.key}
 	m.says(t, 2, []string{"second wallet"}, append(ask, "--share", m.treasury.String()+"=1%")...)
+	m.says(t, 2, []string{"its own part"}, append(ask, "--share", m.seller.address.String()+"=96%", "--yes")...)
 	m.says(t, 2, []string{"you receive 9.5 TUSD"}, append(ask, "--nonce=9")...)
 	m.says(t, 0, []string{`"amount":"500000"`}, append(ask, "--nonce=9", "--offline", "--royalty=5%", "--yes")...)
 

@@ -130,6 +130,10 @@ func TestPricesAreDividedAsInEveryClient(t *testing.T) {
 			ask, err = draft.WithRoyaltyShare(n, ask, c.Royalty)
 		}
 
+		if err == nil {
+			err = draft.CheckOwnPart(n, ask, c.Parts.parts(m)...)
+		}
+
 		c.check(t, n, ask, err)
 	}
 
@@ -140,6 +144,22 @@ func TestPricesAreDividedAsInEveryClient(t *testing.T) {
 
 		next, err := draft.WithRoyaltyShare(n, next, c.Royalty)
 		c.check(t, n, next, err)
+	}
+}
+
+func TestARoyaltyMustLeaveTheSellerItsOwnPart(t *testing.T) {
+	v, n, m := readSplitting(t)
+	seller := builderOf(v.To)
+
+	for size, want := range map[string]error{"85%": nil, "8.5": nil, "85.01%": draft.ErrDraft} {
+		parts := []draft.Part{{To: v.Payer, Size: "10%"}, {To: v.To, Size: size}}
+		ask, _ := seller.Ask(n, v.Issuer.String()+"/axe", "", "10", m.Symbol, "")
+		ask, _ = draft.WithShares(n, ask, parts...)
+		ask, _ = draft.WithRoyaltyShare(n, ask, 500)
+
+		if got := draft.CheckOwnPart(n, ask, parts...); !errors.Is(got, want) {
+			t.Errorf("%s for the seller: got %v, want %v", size, got, want)
+		}
 	}
 }
 

@@ -142,6 +142,37 @@ func CheckShares(price uint64, m intent.Mint, shares []intent.Share) error {
 	return nil
 }
 
+// CheckOwnPart returns an error if an ask leaves its seller less than the parts that name the seller. An ask does not
+// record those parts, so a caller that has given one to [WithShares] calls this once the ask has its royalty.
+func CheckOwnPart(n *intent.Network, ask *intent.Intent, parts ...Part) error {
+	if ask.Kind != intent.Ask || ask.Mint == nil {
+		return invalid("only an ask has a seller")
+	}
+
+	m, _ := n.MintOf(*ask.Mint) // WithShares has reported an unknown mint.
+	left := ask.Proceeds()
+
+	for _, p := range parts {
+		if p.To != ask.From {
+			continue
+		}
+
+		amount, err := p.of(ask.Amount, m)
+		if err != nil {
+			return err
+		}
+
+		if amount > left {
+			return invalid("the royalty and the shares leave the seller %s, which is less than its own part",
+				intent.FormatUnits(ask.Proceeds(), m))
+		}
+
+		left -= amount
+	}
+
+	return nil
+}
+
 // WithRoyalty returns an issue whose item pays its issuer a percentage of each resale, such as "5%".
 func WithRoyalty(n *intent.Network, issue *intent.Intent, percentage string) (*intent.Intent, error) {
 	rate, err := RoyaltyRate(percentage)
