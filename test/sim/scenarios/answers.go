@@ -197,26 +197,45 @@ func (n *node) history(wallet intent.Key, r *http.Request) client.History {
 	fits := func(name, value string) bool { return cmp.Or(r.FormValue(name), value) == value }
 
 	for _, e := range n.sees().where(func(e entry) bool { return e.Signed.From == wallet && !n.forgotten[e.ID] }) {
-		s := e.Signed
-		row := client.Happening{
-			ID: &e.ID, Kind: string(s.Kind), State: e.state, Height: e.height, Time: e.time, Direction: client.Neither,
-			Counterparty: s.To, Mint: s.Mint, Amount: &s.Amount, Memo: s.Memo, Signer: s.Signer, Nonce: s.Nonce,
-		}
+		for _, row := range rowsOf(e) {
+			with := cmp.Or(row.Counterparty, &wallet).String()
 
-		if s.Kind == intent.Pay {
-			row.Direction = client.Outward
-		}
-
-		switch {
-		case !fits("kind", row.Kind), !fits("direction", row.Direction), !fits("with", cmp.Or(s.To, &s.From).String()):
-		case e.isPooled():
-			page.Unsettled = append(page.Unsettled, row)
-		case e.state == client.Settled:
-			page.History = append(page.History, row)
+			switch {
+			case !fits("kind", row.Kind), !fits("direction", row.Direction), !fits("with", with):
+			case e.isPooled():
+				page.Unsettled = append(page.Unsettled, row)
+			case e.state == client.Settled:
+				page.History = append(page.History, row)
+			}
 		}
 	}
 
 	slices.SortStableFunc(page.History, func(a, b client.Happening) int { return cmp.Compare(b.Height, a.Height) })
 
 	return page
+}
+
+// rowsOf returns the rows of an intent in its wallet's history. Each share has one of its own.
+func rowsOf(e entry) []client.Happening {
+	s := e.Signed
+	row := client.Happening{
+		ID: &e.ID, Kind: string(s.Kind), State: e.state, Height: e.height, Time: e.time, Direction: client.Neither,
+		Counterparty: s.To, Mint: s.Mint, Amount: &s.Amount, Memo: s.Memo, Signer: s.Signer, Nonce: s.Nonce,
+	}
+
+	if s.Kind != intent.Pay {
+		return []client.Happening{row}
+	}
+
+	row.Direction = client.Outward
+	rows := []client.Happening{row}
+
+	for _, share := range s.Shares {
+		row.Leg = wire.ShareLeg
+		row.Counterparty = &share.To
+		row.Amount = &share.Amount
+		rows = append(rows, row)
+	}
+
+	return rows
 }

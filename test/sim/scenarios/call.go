@@ -30,6 +30,8 @@ const (
 	Goods = "GEM"
 	// Amount is what each payment moves.
 	Amount = "5"
+	// Share is the part of that amount which a call's Sharer gets.
+	Share = "10%"
 	// Timeout is how long the user lets a program wait.
 	Timeout = 20 * time.Second
 )
@@ -42,6 +44,8 @@ type Call struct {
 	Key          ed25519.PrivateKey
 	Wallet, To   [32]byte
 	Reference    string
+	// Sharer, unless it is nil, gets a share of the payment. Only the current program can sign that.
+	Sharer *[32]byte
 	// ID is the order to refund, or the intent to wait for.
 	ID    [32]byte
 	Renew bool

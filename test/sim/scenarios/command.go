@@ -78,6 +78,10 @@ func commandLine(c Call, key string) (args []string, success End) {
 		"--reference=" + c.Reference, "--from=" + intent.Key(c.Wallet).String(), "--key=" + key,
 	}
 
+	if c.Sharer != nil {
+		args = append(args, "--share="+intent.Key(*c.Sharer).String()+"="+Share)
+	}
+
 	if c.Renew {
 		args = append(args, "--renew")
 	}

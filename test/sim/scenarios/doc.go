@@ -18,6 +18,7 @@
 //  5. A second machine signs no refund and no row again at a node that marks its histories.
 //  6. When a payment leaves, its record is on disk, without the note of an earlier refusal.
 //  7. A paid job that runs again with an empty outbox stops.
+//  8. Every signature of a payment with a share has that share, and the last release never signs it again.
 //
 // docs/simulation.md has the commands.
 package scenarios

@@ -72,6 +72,8 @@ type life struct {
 	hasPruned, hasListed, hasListedElsewhere, hasForgottenNonces, hasReportedEnd, hasAskedPayee bool
 
 	hasReplacedKey, hasLostOutbox bool
+	// heardBeforeLoss counts the intents that the nodes had heard when the outbox was last lost.
+	heardBeforeLoss int
 }
 
 func newLife(t *testing.T, cast Cast, seed uint64, wish Wish) *life {
@@ -84,13 +86,17 @@ func newLife(t *testing.T, cast Cast, seed uint64, wish Wish) *life {
 
 	l.hasLiar = l.oneIn(2) && wish != Offer // Nothing proves that an ask is open.
 	nonceMemory := []time.Duration{longSession, 30 * 24 * time.Hour}[seed%2]
-	l.world = newWorld(t, nonceMemory, map[intent.Key]uint64{
+	l.world = newWorld(t, cast.foundingVersion(), nonceMemory, map[intent.Key]uint64{
 		public(l.wallet): 50 * unit, public(l.payee): 50 * unit, public(l.bank): 10_000 * unit,
 	})
 
 	routes := transport{}
 	l.archive = l.startNode(routes)
 	l.call = l.newHome(Call{Wish: wish, Key: l.wallet, Wallet: public(l.wallet), To: public(l.payee), Transport: routes})
+
+	if seed%splitSeeds == 0 && (wish == Invoice || wish == Job || wish == Prize) {
+		l.call.Sharer = new([32]byte(public(l.bank)))
+	}
 
 	for k := range pick(l, 1, 1, 2, 2, 4) {
 		l.nodes = append(l.nodes, l.startNode(routes))
@@ -255,6 +261,7 @@ func (l *life) isDone() bool {
 // goOn makes the calls that follow a wish.
 func (l *life) goOn() {
 	l.restart()
+	l.repeatWithoutShare()
 
 	if l.hasGivenUp {
 		l.expectPaid("after a restart")

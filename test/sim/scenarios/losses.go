@@ -35,10 +35,7 @@ func (l *life) loseOutbox() {
 	must(0, os.RemoveAll(l.call.Outbox))
 
 	l.hasLostOutbox = true
-
-	// The last release does not stop, and an outbox that it has used is exempt.
-	l.Previous = nil
-	l.Resumers = []Program{l.Current}
+	l.heardBeforeLoss = len(l.heard)
 
 	for _, n := range l.nodes { // A node that lags from before the loss would hide payments.
 		if n.frozen != nil {

@@ -142,6 +142,7 @@ func (l *life) aside(wish Wish) Call {
 	c.Key = l.wallet
 	c.Reference = l.newReference()
 	c.Renew = false
+	c.Sharer = nil
 	c.Nodes = []string{l.archive.address}
 
 	return c

@@ -103,8 +103,9 @@ func (v *view) add(id intent.ID, s *intent.Signed) {
 
 // A world is a network that accepts a height in one second, and settles it in the next.
 type world struct {
-	file *network.File
-	net  *intent.Network
+	// file is that of the founders, which each home keeps. rules also has the amendments.
+	file, rules *network.File
+	net         *intent.Network
 
 	// mu guards the rest, and the nodes.
 	mu sync.Mutex
@@ -130,9 +131,11 @@ type callState struct {
 	checkSubmitted func(*intent.Signed)
 }
 
-// newWorld returns a network that remembers the nonces of a session key for nonceMemory after its last session.
-func newWorld(t *testing.T, nonceMemory time.Duration, funds map[intent.Key]uint64) *world {
+// newWorld returns a network that was founded with a version of the rules, and has the newest one now. It remembers the
+// nonces of a session key for nonceMemory after its last session.
+func newWorld(t *testing.T, version int, nonceMemory time.Duration, funds map[intent.Key]uint64) *world {
 	file, members := consensustest.NewNetwork(t, 1, func(f *network.File) {
+		f.Version = version
 		f.FeeBps = 10
 		f.MaxAge.Session = int64(nonceMemory.Seconds())
 		f.MaxAge.Ask = min(f.MaxAge.Ask, f.MaxAge.Session)
@@ -159,7 +162,26 @@ func newWorld(t *testing.T, nonceMemory time.Duration, funds map[intent.Key]uint
 
 	opening := must(must(ledger.Genesis(file)).Open(events))
 
-	return &world{file: file, net: file.Intents(), view: view{opening: opening, committee: committee{key: members[0].Key}}}
+	w := &world{file: file, rules: file, net: file.Intents()}
+	w.view = view{opening: opening, committee: committee{key: members[0].Key}}
+
+	if version < network.Version {
+		w.adopt(network.Amendment{Version: network.Version})
+	}
+
+	return w
+}
+
+// adopt settles a height with an amendment, which repeats the member.
+func (w *world) adopt(a network.Amendment) {
+	w.ticked = time.Now().Unix()
+	w.nextMember = w.committee.key
+	w.accepted = must(w.opening.Execute(&ledger.Input{Amendment: &a, Members: w.file.Members, Time: w.ticked}))
+	w.header = w.newHeader(w.committee, w.accepted.Height(), w.nextMember)
+	w.settle()
+
+	w.rules = must(w.rules.Amended(network.Adoption{Height: w.header.Height, Time: w.ticked, Amendment: a}))
+	w.net = w.rules.Intents()
 }
 
 // submit pools an intent unless the network refuses it.

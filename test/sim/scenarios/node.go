@@ -142,9 +142,10 @@ func (n *node) answer(r *http.Request, list []*intent.Signed) (status int, body 
 	case r.Method == http.MethodPost:
 		return n.take(list)
 	case r.URL.Path == "/network.json":
-		body = json.RawMessage(n.file.JSON())
+		body = json.RawMessage(n.rules.JSON())
 	case isSurvey(r):
-		body = map[string]any{"hash": n.net.Hash, "epochs": json.RawMessage(must(n.sees().committee.epochs.JSON()))}
+		epochs := json.RawMessage(must(n.sees().committee.epochs.JSON()))
+		body = map[string]any{"hash": n.net.Hash, "epochs": epochs, "amendments": n.rules.Amendments}
 	default:
 		body = n.read(r)
 	}

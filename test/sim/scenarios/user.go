@@ -55,6 +55,7 @@ func (l *life) runProgram(program Program, c Call) Outcome {
 	}
 
 	l.checkRows(got)
+	l.checkShares()
 	l.pass(0)
 
 	return got
@@ -112,7 +113,7 @@ func (l *life) callAmongMishaps() {
 		c.Nodes = []string{pick(l, c.Nodes...)}
 	}
 
-	if l.oneIn(4) && l.Previous != nil {
+	if l.oneIn(4) && l.Previous != nil && c.Sharer == nil {
 		l.t.Log("as the previous release")
 		l.makeCall(l.Previous, c)
 
@@ -125,6 +126,7 @@ func (l *life) callAmongMishaps() {
 	}
 
 	l.makeCall(l.drawInterruption(), c)
+	l.repeatWithoutShare()
 
 	if l.mayGiveUp() && l.oneIn(2) {
 		l.t.Log("the user gives up")

@@ -1,4 +1,5 @@
-// Package programs has the user's programs for package scenarios. .ci/lives also compiles them with the last release.
+// Package programs has the user's programs for package scenarios. .ci/lives also compiles library.go and payout.go
+// with the last release.
 package programs
 
 import (
@@ -27,6 +28,8 @@ type run struct {
 	file *network.File
 	node *client.Client
 	box  *client.Outbox
+	// divide takes the call's share out of a payment. It is nil for a call without one.
+	divide func(*intent.Network, *intent.Intent) (*intent.Intent, error)
 }
 
 // must returns a value that only a broken fixture fails to produce.
@@ -44,12 +47,17 @@ func Wishes() []scenarios.Wish {
 		scenarios.Wage, scenarios.Offer}
 }
 
-// Library makes a call with the Go client, or with the package behind the command payout.
-func Library(ctx context.Context, c scenarios.Call) scenarios.Outcome {
+// WithoutShares makes a call with the Go client, or with the package behind the command payout. It ignores a share.
+func WithoutShares(ctx context.Context, c scenarios.Call) scenarios.Outcome {
+	return (&run{Call: c}).start(ctx)
+}
+
+func (r *run) start(ctx context.Context) scenarios.Outcome {
 	ctx, kill := context.WithTimeout(ctx, killedAfter)
 	defer kill()
 
-	r := &run{Call: c, file: must(network.Parse(must(os.ReadFile(filepath.Join(c.Home, "network.json")))))}
+	c := r.Call
+	r.file = must(network.Parse(must(os.ReadFile(filepath.Join(c.Home, "network.json")))))
 	r.node = must(client.New(c.Nodes[0], c.Nodes[1:]...)).WithTransport(c.Transport)
 
 	reports := ""
@@ -100,7 +108,12 @@ func (r *run) wish() client.Wish {
 			return b.Ask(r.file.Intents(), scenarios.Goods, "1", scenarios.Amount, scenarios.Money, "")
 		}
 
-		return b.Pay(r.file.Intents(), scenarios.Amount, scenarios.Money, intent.Key(r.To).String())
+		pay, err := b.Pay(r.file.Intents(), scenarios.Amount, scenarios.Money, intent.Key(r.To).String())
+		if err != nil || r.divide == nil {
+			return pay, err
+		}
+
+		return r.divide(r.file.Intents(), pay)
 	}
 
 	return w

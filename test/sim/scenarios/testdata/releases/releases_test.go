@@ -14,8 +14,8 @@ import (
 
 func TestLibrary(t *testing.T) {
 	live(t, scenarios.Cast{
-		Wishes: programs.Wishes(), Current: programs.Library, Previous: previous.Library,
-		Resumers: []scenarios.Program{previous.Library, programs.Library}, ChecksNewOutbox: true,
+		Wishes: programs.Wishes(), Current: programs.Library, Previous: previous.WithoutShares,
+		Resumers: []scenarios.Program{previous.WithoutShares, programs.Library}, ChecksNewOutbox: true,
 	})
 }
 
