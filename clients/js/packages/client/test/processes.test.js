@@ -13,7 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { createFileStore } from '@phantom-paradox/client/node';
 
 import { newDirectory } from './directory.js';
-import { mint, signerOf } from './fake.js';
+import { json, mint, signerOf } from './fake.js';
 import { world } from './ledger.js';
 
 const alice = signerOf('alice');
@@ -29,6 +29,7 @@ async function setup (t) {
   const server = createServer(async (request, response) => {
     if (request.method === 'POST' && trouble.emit('swallowed')) return;
     const answer = await ledger.handle(request.url, { method: request.method, body: await buffer(request) });
+    if (request.method === 'POST' && trouble.emit('unanswered')) return;
     response.writeHead(answer.status).end(await answer.text());
   });
   server.keepAliveTimeout = 0;
@@ -49,7 +50,7 @@ async function setup (t) {
     await once(child, 'message');
     return Object.assign(child, { order: async (order) => child.send(order) && (await once(child, 'message'))[0] });
   };
-  return { directory, device, start, paid, trouble, client: device(createFileStore(directory)) };
+  return { directory, ledger, device, start, paid, trouble, client: device(createFileStore(directory)) };
 }
 
 for (const files of ['hard', 160]) {
@@ -128,3 +129,24 @@ test('a restart sends the signature of a process that hangs', onLinux, async (t)
   assert.deepEqual((await client.resume()).map(({ reference }) => reference), ['rent']);
   assert.equal(paid(alice), 5n);
 });
+
+for (const [event, moment] of [['swallowed', 'before'], ['unanswered', 'after']]) {
+  test(`a process that is killed ${moment} its split arrives pays it once`, onLinux, async (t) => {
+    const { ledger, start, trouble } = await setup(t);
+    const described = await ledger.network().json();
+    ledger.network = () => json({ ...described, amendments: [{ height: 1, version: 5 }] });
+
+    const platform = signerOf('platform').address;
+    const job = { references: ['order'], shares: { [platform]: '20%' } };
+    const killed = await start();
+    killed.send(job);
+    await once(trouble, event);
+    killed.kill('SIGKILL');
+    await once(killed, 'exit');
+
+    const ids = await (await start()).order(job);
+    const got = [...ledger.intents]
+      .map(([id, { amount, shares }]) => [id, ledger.states.get(id).state, amount, shares]);
+    assert.deepEqual(got, [[ids[0], 'settled', 4n, [{ to: platform, amount: 1n }]]]);
+  });
+}

@@ -11,9 +11,9 @@ const client = createParadoxClient({ nodes: [node], network: file, store: create
 const alice = signerOf('alice');
 const hanging = { ...alice, sign: () => new Promise(() => process.send('hanging')) };
 
-process.on('message', async ({ references, hangs, backup }) => {
+process.on('message', async ({ references, hangs, backup, shares }) => {
   if (backup) await cp(directory, backup, { recursive: true });
-  const pay = (reference) => client.pay({ signer: hangs ? hanging : alice, to: signerOf('bob').address, mint: mint.mint, amount: 5n, reference, renew: 'unpaid' });
+  const pay = (reference) => client.pay({ signer: hangs ? hanging : alice, to: signerOf('bob').address, mint: mint.mint, amount: 5n, reference, shares, renew: 'unpaid' });
   process.send(await Promise.all(references.map((reference) => pay(reference).then(({ id }) => id, String))));
 });
 process.send('ready');

@@ -58,6 +58,10 @@ class Node extends FakeNode {
     return json({ asks: asks.map(({ id, intent }) => ({ id, intent: shown(intent) })) });
   }
 
+  async network () {
+    return json({ ...await super.network().json(), amendments: this.world.amendments });
+  }
+
   submit (list) {
     this.world.signed.push(...list);
     const results = this.loses === 'request' ? [] : list.map((intent) => this.admit(intent));
@@ -134,6 +138,8 @@ export class World {
   state = new State();
   /** All that has left a client. */
   signed = [];
+  /** What the network has adopted since its clients got their file. */
+  amendments = undefined;
 
   constructor (clock, owner, count = 1) {
     this.clock = clock;
