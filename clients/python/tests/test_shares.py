@@ -380,6 +380,22 @@ class Asks(WithSplits):
         self.assertEqual(client.ask(WALLET, SWORD, "USDC", "10", reference=1), first)
         self.assertRaises(ReferenceConflictError, client.ask, WALLET, SWORD, "USDC", "10", reference=1, shares=TENTH)
 
+    def test_a_moved_ask_keeps_the_royalty_and_the_commission(self) -> None:
+        client, self.node.royalty = self.start(), 500
+        with mock.patch.object(self.node, "fault", "loses requests"):
+            self.assertRaises(ParadoxError, self.send, client, "rent")
+        self.world.sleep(HOUR)
+
+        # The ask takes the nonce of the expired rent, whose renewal must move it.
+        ask = client.ask(WALLET, SWORD, "USDC", "10", reference="sword", shares={PLATFORM.address: "2%"})
+        client.submit(ask)
+        with self.assertWarns(paradox.DisplacedWarning):
+            client.send(WALLET, PLAYER.address, "USDC", "5", reference="rent", renew=True)
+
+        (moved,) = [entry.signed for entry in self.book.having("pending").values() if entry.signed["kind"] == "ask"]
+        self.assertNotEqual(moved["nonce"], ask["nonce"])
+        self.assertEqual(dict(shares_of(moved)), {PLATFORM.address: 200_000, STUDIO.address: 500_000})
+
     def test_nothing_is_signed_without_a_possible_rate(self) -> None:
         client = self.elsewhere()
         for self.node.royalty in 2501, -1, "500", None:

@@ -2,6 +2,7 @@
 
 import contextlib
 import importlib
+import json
 import math
 import random
 import re
@@ -14,7 +15,7 @@ from types import ModuleType
 from typing import Any
 
 import paradox
-from paradox import Keypair
+from paradox import Keypair, Share
 from references import fresh
 
 from .book import FILE, FILE_TEXT, LONGEST, PLAYER, WALLET
@@ -23,11 +24,12 @@ from .world import FAULTS, LIE, World
 STEPS = 30
 TRIES = 8  # enough to follow each piece of advice once
 WAIT = 8  # seconds, which are four heights
-BONUS, PRIZE, TIP = 500, 1000, 2000  # the amounts of unnamed jobs, of equal ones, and of the other device's
+PRIZE, TIP = 1000, 2000  # the amounts of equal jobs, and of the other device's
 ORDER = 3000  # the amount of the order that a second machine refunds
 # PostgreSQL's clock is not the life's, and a row must be idle before other calls send it.
 AGE_ROWS = "UPDATE paradox.wishes SET written = written - interval '1 minute' WHERE outbox = %s"
 MEMORY, FILE_STORE = "memory", "file"
+PLATFORM = Keypair(bytes([7]) * 32).address  # It gets a tenth of a split.
 GOODS = ({"item": f"{WALLET.address}/sword"}, {"item": FILE.network.mint("GEM").mint, "quantity": 3})
 
 
@@ -37,10 +39,11 @@ class Job:
 
     amount: int
     key: Keypair
-    reference: str | None
+    reference: str
     order: str = ""
     owed: int = 1  # the payments of its amount once it is paid
     renew: bool = False
+    is_split: bool = False
     node: str = ""  # set once an error has named it
     was_only_refused: bool = True
     was_refused: bool = False  # in its last call
@@ -63,7 +66,7 @@ class Life:
         self.jobs: list[Job] = []
         self.given_up: list[tuple[Job, int]] = []  # each with its sendings until then
         self.closed: list[Job] = []  # the history has shown them as paid after a loss
-        self.bonuses: list[Job] = []
+        self.stored_splits: set[tuple[str, int]] = set()  # the path of the outbox, and the amount
         self.prizes = 0
         self.asks: dict[str, Any] = {}  # the last one for each item
         self.listed: dict[str, int] = {}  # the expiry of each item's offer
@@ -75,12 +78,11 @@ class Life:
         self.replace_key()
 
     def restart(self, release: ModuleType | None = None) -> None:
-        """Starts the program again. In memory it would forget its payments, so it keeps its outbox and its release.
-        Only PostgreSQL serves an earlier release after a later one."""
-        self.release = release or (self.random.choice(self.releases) if self.is_shared else self.releases[0])
+        """Starts the program again. In memory it would forget its payments, so it keeps its outbox and release."""
+        self.release = release or self.random.choice(self.releases)
         if self.store == MEMORY:
             self.release = self.releases[0]
-        options = {"after": self.after} if self.release is paradox else {}
+        options = {"after": self.after} if self.after else {}
         if self.outbox and self.store != MEMORY:
             self.outbox.close()
         if self.is_shared:
@@ -90,7 +92,10 @@ class Life:
             self.outbox = self.release.Outbox(self.path, **options)
             self.outbox._db.execute("PRAGMA synchronous = OFF")  # No life loses power.
 
-        file = self.release.parse_network(FILE_TEXT)
+        # The last release keeps its old network file, because it cannot read one that has adopted shares.
+        is_updated = self.release is paradox and self.world.amendments
+        updated = json.dumps(json.loads(FILE_TEXT) | {"amendments": self.world.amendments})
+        file = self.release.parse_network(updated if is_updated else FILE_TEXT)
         self.clients = {n: self.release.Client(f"http://{n}.test", file, outbox=self.outbox) for n in self.world.nodes}
 
     def any_node(self) -> str:
@@ -154,7 +159,7 @@ class Life:
 
     def accept_earlier_payments(self, error: Exception) -> bool:
         """Passes the `after` of an error, unless the user has yet to compare the jobs. It reports whether it has."""
-        if not isinstance(error, paradox.EarlierPaymentsError) or self.is_lost:
+        if not isinstance(error, self.release.EarlierPaymentsError) or self.is_lost:
             return False
 
         if not self.losses:  # Only the other device has paid without this outbox.
@@ -162,7 +167,7 @@ class Life:
         if error.after in (None, self.after):
             return False
         self.after = error.after
-        self.restart(paradox)
+        self.restart(self.release)
         return True
 
     def pass_time(self) -> None:
@@ -180,7 +185,10 @@ class Life:
     def call(self, job: Job, *, waits: bool = True) -> str:
         """Makes a job's call, and returns "settled" or what the program is told instead."""
         client = self.clients[job.node or self.any_node()]
-        options = {"renew": job.renew}
+        if job.is_split and self.release is not paradox:
+            return self.repeat_without_share(client, job)
+
+        options = {"renew": job.renew} | ({"shares": {PLATFORM: "10%"}} if job.is_split else {})
         was_only_refused, job.was_only_refused = job.was_only_refused, False
         status, job.was_refused = None, False
         try:
@@ -192,7 +200,7 @@ class Life:
             if waits and status.state != "dropped":
                 status = client.wait(status, timeout=WAIT)
         except (self.release.ParadoxError, OSError) as error:
-            is_refusal = type(error) in (self.release.IntentError, paradox.EarlierPaymentsError)
+            is_refusal = type(error) in (self.release.IntentError, self.release.EarlierPaymentsError)
             job.was_only_refused = was_only_refused and not status and is_refusal
             if self.accept_earlier_payments(error):
                 return self.call(job, waits=waits)
@@ -204,10 +212,22 @@ class Life:
             if status.state != "settled":
                 job.was_refused = status.state == "dropped"
                 return f"{status.state}: {status.detail}"
+        finally:
+            if job.is_split and self.release is paradox and self.outbox.attempts(job.reference):
+                self.stored_splits.add((self.path, job.amount))
 
         job.was_seen_paid = True
         self.want("payments of a job that is called settled", self.world.paid(job.amount), job.owed)
         return "settled"
+
+    def repeat_without_share(self, client: Any, job: Job) -> str:
+        """Gives the last release, which knows no shares, a split that has left this outbox. It must refuse that."""
+        if (self.path, job.amount) in self.stored_splits:
+            with contextlib.suppress(self.release.ParadoxError, OSError):
+                options = {"wallet": WALLET.address, "reference": job.reference, "renew": True}
+                client.send(job.key, PLAYER.address, "USDC", str(job.amount), **options)
+                self.faults.append("the last release has taken a split for a plain payment")
+        return "the program needs an upgrade"
 
     def begin_job(self) -> None:
         amount = len(self.jobs) + len(self.given_up) + len(self.closed) + 1
@@ -216,6 +236,8 @@ class Life:
             job.key = WALLET
             order = self.device.send(PLAYER, WALLET.address, "USDC", str(amount), reference=job.reference)
             job.order = self.device.wait(order).id
+        else:
+            job.is_split = self.release is paradox and amount % 2 == 0
         self.jobs.append(job)
         self.call(job, waits=self.random.randrange(2) == 0)
 
@@ -223,38 +245,27 @@ class Life:
         if self.jobs:
             self.call(self.random.choice(self.jobs))
 
+    def roll_back(self) -> None:
+        """Restarts as the last release, which gets all splits again."""
+        self.restart(self.releases[-1])
+        for job in self.jobs:
+            if job.is_split:
+                self.call(job)
+
     def give_up(self) -> None:
         """Ends a job that the program was told is refused or dropped."""
         if refused := [job for job in self.jobs if job.was_refused]:
             self.jobs.remove(job := self.random.choice(refused))
             self.given_up.append((job, self.world.sent(job.amount)))
 
-    def pay_bonus(self) -> None:
-        """Pays without a reference as the last release. If that fails, the job comes back with one after an upgrade."""
-        if self.release is not self.releases[-1]:
-            return
-
-        job = Job(BONUS + len(self.bonuses), self.random.choice([WALLET, self.key]), None)
-        self.bonuses.append(job)
-        self.world.book.is_funded = True  # After a wait that times out, a repeat would be another payment.
-        for node in self.world.nodes.values():
-            node.behind = None
-
-        if self.call(job) != "settled":
-            self.use_device()
-            self.restart(self.releases[0])
-            self.world.heal()
-            job.reference = f"bonus {job.amount}"
-            self.finish(job)
-
     def pay_prize(self) -> None:
         """Signs one of many equal payments, and gives the same intent to the second node if the first fails."""
-        first, second = self.clients["first"], self.clients["second"]
+        first, second, release = self.clients["first"], self.clients["second"], self.release
         self.prizes += 1
         job = Job(PRIZE, WALLET, f"prize {self.prizes}", owed=self.prizes)
         try:
             prize, client = first.pay(WALLET, PLAYER.address, "USDC", str(PRIZE), reference=job.reference), first
-        except (paradox.EarlierPaymentsError, paradox.NodeError, paradox.IntentError):  # The outbox is new to the key.
+        except (release.EarlierPaymentsError, release.NodeError, release.IntentError):  # The outbox is new to the key.
             self.world.heal()
             self.finish(job)
             return
@@ -293,8 +304,6 @@ class Life:
         is_last_resort = job.node == "archive" or "not signed again" in told
         if "only the payee can tell" in told and is_last_resort and self.is_unprovable(job):
             self.outbox.forget(job.reference)
-        if unfinished := re.search(r"outbox.adopt\('(\w+)'", told):
-            self.outbox.adopt(unfinished[1], job.reference)
         if "archive" in told:
             job.node = "archive"
         if key := re.search(r"new session for the key (\w+)", told):
@@ -329,6 +338,9 @@ class Life:
             self.faults.append(f"{what}: got {got}, want {want}")
 
     def run(self) -> None:
+        self.world.amendments = [{"height": 1, "time": json.loads(FILE_TEXT)["time"], "version": 5}]
+        self.restart(self.release)
+
         if self.random.randrange(2):  # The nodes began at a snapshot.
             self.world.nodes["first"].prune()
             self.world.nodes["second"].prune()
@@ -339,8 +351,8 @@ class Life:
             weights |= {self.pay_prize: 3, self.list_item: 3}
         if self.store != MEMORY:
             weights |= {self.lose_outbox: 1}
-        if self.store == FILE_STORE and hasattr(self.releases[-1].Outbox, "claim"):  # That needs no reference.
-            weights |= {self.pay_bonus: 2}
+        if self.store != MEMORY and len(self.releases) > 1:
+            weights |= {self.roll_back: 1}
         for step in self.random.choices(list(weights), list(weights.values()), k=STEPS):
             step()
             self.world.now += 1
@@ -354,6 +366,7 @@ class Life:
         self.check_stuck_node()
         self.check_memory()
         self.check_given_up()
+        self.check_shares()
 
     def check_progress(self) -> None:
         resting = [entry.signed for entry in self.world.book.having("pending").values()]
@@ -365,8 +378,6 @@ class Life:
 
         for job in self.closed:
             self.want("payments of a job that the history has shown", self.world.paid(job.amount), 1)
-        for job in self.bonuses:
-            self.want("payments of a bonus", self.world.paid(job.amount), 1)
         self.want("paid prizes", self.world.paid(PRIZE), self.prizes)
         for item, expires in self.listed.items():
             self.want("offers of a listed item", self.world.offers(item), int(expires > self.world.now))
@@ -376,6 +387,13 @@ class Life:
             self.want("sendings of a job after it was given up", self.world.sent(job.amount) - sendings, 0)
             most = 0 if job.was_only_refused and not self.has_liar else 1
             self.want("surplus payments of a job that was given up", max(0, self.world.paid(job.amount) - most), 0)
+
+    def check_shares(self) -> None:
+        """Checks that each job has had its share in all of its signatures that have left, or in none."""
+        for job in [*self.jobs, *self.closed, *(job for job, _ in self.given_up)]:
+            want = (Share(PLATFORM, job.amount * 10**5),) if job.is_split else ()
+            for got in self.world.shares[job.amount * 10**6]:
+                self.want("the shares of a job", got, want)
 
     def check_stuck_node(self) -> None:
         """A node stops before an order is paid, or before it is refunded. A second machine then asks that node."""

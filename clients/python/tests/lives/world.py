@@ -15,8 +15,9 @@ from dataclasses import dataclass, field
 from typing import Any
 from unittest import mock
 
-from paradox import intent
+from paradox import Share, intent
 from paradox._nonces import WINDOW, slot_of
+from paradox._shares import shares_of, total_of
 from paradox.receipt import parse_header
 
 from .book import FILE, WALLET, Book, Entry, receipt_of
@@ -59,7 +60,7 @@ class Node:
         pending = self.book.having("pending")
         match path.split("/")[2:]:
             case ["network"]:
-                return {"hash": FILE.hash, "epochs": []}
+                return {"hash": FILE.hash, "epochs": [], "amendments": self.world.amendments}
             case ["status"]:
                 seen = self.behind.times[-1] if self.behind else int(self.world.now)
                 return {"height": len(self.book.times) - 1, "generation": self.generation, "chain": {"time": seen}}
@@ -129,7 +130,10 @@ class Node:
 
     def post(self, body: bytes) -> Json:
         given = [intent.from_json(FILE.network, json.dumps(i)) for i in json.loads(body)["intents"]]
-        self.world.sendings.update(i["amount"] for i in given if i["kind"] == "pay" and i["from"] == WALLET.address)
+        for i in given:
+            if i["kind"] == "pay" and i["from"] == WALLET.address:
+                self.world.sendings[total_of(i)] += 1
+                self.world.shares[total_of(i)].add(tuple(shares_of(i)))
         results = [] if self.fault in ("loses requests", "is full") else list(map(self.admit, given))
         if self.fault.startswith("loses"):
             raise ConnectionResetError(f"the node {self.fault}")
@@ -163,7 +167,9 @@ class World:
         self.now: float = START
         self.book = Book([START - 86_400] * 3)
         self.nodes = {name: Node(self) for name in ("first", "second", "archive")}
-        self.sendings: collections.Counter[int] = collections.Counter()  # of the wallet's payments, by amount
+        self.sendings: collections.Counter[int] = collections.Counter()  # of the wallet's payments, by total
+        self.shares: dict[int, set[tuple[Share, ...]]] = collections.defaultdict(set)  # of those sendings
+        self.amendments: list[Json] = []  # adopted since the clients got their file
 
     @contextlib.contextmanager
     def running(self) -> Iterator[World]:
@@ -208,7 +214,7 @@ class World:
     def paid(self, amount: int) -> int:
         """Counts the wallet's settled payments of so many whole units."""
         settled = (entry.signed for entry in self.book.having("settled").values())
-        return sum(i["from"] == WALLET.address and i.get("amount") == amount * 10**6 for i in settled)
+        return sum(i["from"] == WALLET.address and "amount" in i and total_of(i) == amount * 10**6 for i in settled)
 
     def sent(self, amount: int) -> int:
         """Counts how often the nodes were sent a payment of the wallet of so many whole units."""
