@@ -75,6 +75,45 @@ func TestASieveSkipsOnlyWhatHasTraits(t *testing.T) {
 	want(4, 2, 1)
 }
 
+func TestTheIndexLeadsToAShareThatNoRowNames(t *testing.T) {
+	payer, payee, sharer := sampleWallet(1), sampleWallet(2), sampleWallet(0)
+	signing := func(kind intent.Kind, hasShares bool) layout {
+		return func(h *sample, s *Store, batch *storage.Batch) error {
+			for range h.ids {
+				i := intent.Intent{Kind: kind, From: payer, Mint: new(sampleMint(0))}
+				s.AddTraits(batch, h.height, &i, &payee, hasShares)
+			}
+
+			return h.asTables(s, batch)
+		}
+	}
+
+	h := openHome(t, t.TempDir())
+	h.index.traits.runRows = 1
+	h.write(signing(intent.Pay, true), newSample(1, 10))
+	h.write(signing(intent.Pay, false), newSample(2, 10))
+	h.write(signing(intent.Buy, true), newSample(3, 10))
+	h.wantIndexed()
+
+	for name, sieve := range map[string]Sieve{
+		"what it has received": {Skips: func(_ intent.Kind, isSigner bool) bool { return isSigner }},
+		"with the payer":       {With: &payer},
+	} {
+		if got, passed := h.sifted(sieve, 3); !slices.Equal(got, []uint64{3, 1}) || passed != 10 {
+			t.Errorf("%s: got %d intents in the heights %v, want 10 in [3 1]", name, passed, got)
+		}
+	}
+
+	// The payer's history with the payee of the share has those heights too.
+	lists := h.HeightsFor(payer, Sieve{With: &sharer})[0]
+	if !slices.ContainsFunc(lists, func(list HeightList) bool {
+		height, err := list(2)
+		return err == nil && height == 1
+	}) {
+		t.Error("the payer with the payee of a share: got no list with height 1, want one")
+	}
+}
+
 // BenchmarkTraits measures what a node spends on the traits of one payment, apart from its disk.
 func BenchmarkTraits(b *testing.B) {
 	const payments = 5000
