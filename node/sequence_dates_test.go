@@ -52,9 +52,9 @@ func (s *sequence) buyByKey(buyer int, o *offer) {
 // offerDated makes an offer with a date.
 func (s *sequence) offerDated(created int64) *offer {
 	seller := s.model.owner
-	ask := s.signRaw(seller, walletKey(seller), intent.Intent{
+	ask := s.signRaw(seller, walletKey(seller), s.withRoyalty(intent.Intent{
 		Kind: intent.Ask, Item: s.item, Mint: &s.file.Mints[0].Mint, Amount: s.price(), Created: created,
-	})
+	}))
 
 	o := s.model.offered(s.take(0, ask)[0], seller, ask.Amount)
 	s.submitted.Store(ask, true)
@@ -70,7 +70,7 @@ func (s *sequence) bidOnLotDatedAhead() *bid {
 	opened := time.Now().Unix() + 5 + s.Int64N(15)
 
 	lot := client.Lot{
-		Seller: publicOf(key), Item: s.item, Mint: s.file.Mints[0].Mint, Least: 1, Step: 1,
+		Seller: publicOf(key), Item: s.item, Mint: s.file.Mints[0].Mint, Least: 1, Step: 1, Royalty: s.royalty,
 		Opened: opened, Ends: opened + 1, Expires: opened + 1800, Nonce: free[len(free)/4], Tries: 1,
 	}
 	lot.Sig = intent.Signature(ed25519.Sign(key, []byte(lot.Text(s.net))))

@@ -45,6 +45,8 @@ type order struct {
 	Amount    uint64    `json:"amount"`
 	Lifetime  int64     `json:"lifetime,omitempty"`
 	Reference string    `json:"reference,omitempty"`
+	// Share is the part of a payment's or an ask's amount that the owner of the network's fees gets.
+	Share uint64 `json:"share,omitempty"`
 	// Quantity makes an ask sell so many of the second mint, in place of the item.
 	Quantity uint64 `json:"quantity,omitempty"`
 	// Behind is how many seconds the device's clock is slow.
@@ -286,8 +288,13 @@ func (d *goDevice) draft(o order) intent.Intent {
 		"cancel":  {Kind: intent.Cancel},
 	}[o.Do]
 
+	if o.Share != 0 {
+		i.Shares = []intent.Share{{To: d.File.FeeOwner, Amount: o.Share}}
+	}
+
 	if o.Do == "pay" {
-		i.Fee = intent.Fee(i.Amount, d.File.FeeBps)
+		i.Amount -= o.Share
+		i.Fee = intent.Fee(o.Amount, d.File.FeeBps)
 	}
 
 	i.Network = d.File.Hash()

@@ -146,7 +146,7 @@ func (s *sequence) replayOne(i *intent.Signed) {
 	switch r := s.awaitEnd(id); {
 	case !r.ok():
 	case i.Kind == intent.Pay:
-		s.check(s.model.charge(userOf(i.From), i.Amount, r))
+		s.check(s.model.charge(userOf(i.From), i.Total(), r))
 		s.model.lost[id] = true
 	case i.Kind == intent.Revoke:
 		s.model.revoke(userOf(i.From))

@@ -59,6 +59,8 @@ type sequence struct {
 	devices [sequenceUsers][]device
 	shop    intent.Key
 	item    string
+	// royalty is the item's rate. If there is one, payments and offers also have shares.
+	royalty uint64
 	// readers has a client of each node for the test's own queries.
 	readers []*client.Client
 
@@ -110,10 +112,17 @@ func paramsOf(mode string, members int) func(*network.File) {
 func sequenceOn(t *testing.T, c *cluster, newDevice deviceMaker) *sequence {
 	t.Helper()
 
+	return sequenceWithRoyalty(t, c, newDevice, 0)
+}
+
+func sequenceWithRoyalty(t *testing.T, c *cluster, newDevice deviceMaker, royalty uint64) *sequence {
+	t.Helper()
+
 	s := &sequence{cluster: c, Rand: rand.New(rand.NewPCG(0, 0)), model: consent{former: 1, moves: map[intent.ID]bool{}}}
 	s.model.lost = map[intent.ID]bool{}
 	s.hasSettled = map[intent.ID]bool{}
 	s.claimed = map[keyNonce]bool{}
+	s.royalty = royalty
 
 	for node := range s.nodes {
 		s.startNode(node)
@@ -145,7 +154,7 @@ func sequenceOn(t *testing.T, c *cluster, newDevice deviceMaker) *sequence {
 	s.seen()
 	s.settled(s.take(0, s.signAs(shop.Key, intent.Intent{
 		Kind: intent.Issue, From: shop.Public, To: &consensustest.NewWallet(0).Public, Item: s.item,
-		Nonce: 1, Created: now, Expires: now + 1200,
+		Royalty: royalty, Nonce: 1, Created: now, Expires: now + 1200,
 	})))
 
 	return s
@@ -299,6 +308,7 @@ func (s *sequence) call(user int, o order) reply {
 	if o.Reference == "" && slices.Contains([]string{"pay", "spend", "ask"}, o.Do) {
 		s.orders++
 		o.Reference = fmt.Sprint("order ", s.orders)
+		o.Share = s.shareOf(o)
 	}
 
 	d := s.devices[user][number]

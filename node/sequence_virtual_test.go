@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -32,7 +33,7 @@ func TestSequencesInVirtualTime(t *testing.T) {
 		mode := sequenceModes[seed%uint64(len(sequenceModes))]
 
 		t.Run(fmt.Sprint(seed, "-", mode), func(t *testing.T) {
-			inVirtualTime(t, mode, func(s *sequence) {
+			inVirtualTime(t, mode+sharesOf(seed), func(s *sequence) {
 				s.prunes = seed%2 == 0
 				s.run(rand.NewPCG(seed, 0))
 			})
@@ -40,7 +41,7 @@ func TestSequencesInVirtualTime(t *testing.T) {
 
 		withSecondMint := func(name string, story func(*sequence)) {
 			t.Run(fmt.Sprint(seed, "-", mode, "-", name), func(t *testing.T) {
-				inVirtualTime(t, mode+withTokens, func(s *sequence) {
+				inVirtualTime(t, mode+withTokens+sharesOf(seed), func(s *sequence) {
 					s.Rand = rand.New(rand.NewPCG(seed, 0))
 					story(s)
 				})
@@ -72,12 +73,19 @@ func inBubble(t *testing.T, test func(*testing.T)) {
 func inVirtualTime(t *testing.T, mode string, test func(*sequence)) {
 	t.Helper()
 
+	var royalty uint64
+
+	mode, hasShares := strings.CutSuffix(mode, withShares)
+	if hasShares {
+		royalty = sequenceRoyalty
+	}
+
 	inBubble(t, func(t *testing.T) {
 		// A cluster makes a *testing.T parallel, which a bubble does not allow.
 		c := newClusterWith(struct{ testing.TB }{t}, 1, paramsOf(mode, 1))
 		c.memory = &memnet.Network{}
 
-		test(sequenceOn(t, c, newGoDevice))
+		test(sequenceWithRoyalty(t, c, newGoDevice, royalty))
 	})
 }
 

@@ -38,6 +38,7 @@ function obey (order) {
   const options = { signal: AbortSignal.timeout(orderTimeout) };
   const bidder = { signer: order.byKey ? key : signer, from: signer.address };
   const goods = order.quantity ? { item: config.file.mints[1].mint, quantity: BigInt(order.quantity) } : { item: config.item };
+  const shares = order.share && { [config.file.fee_owner]: BigInt(order.share) };
   const sold = (sale) => ({ id: sale?.id, link: sale?.bid.link });
 
   return {
@@ -49,11 +50,11 @@ function obey (order) {
     'bid status': () => client.bidStatus(link, options).then(({ state }) => ({ link: state })),
     open: () => client.openSession({ signer, key: key.address, mint, maxVolume: amount, actions: ['buy', 'cancel', 'pay'], lifetime }, options),
     revoke: () => client.revokeSession({ signer, key: key.address }, options),
-    pay: () => client.pay({ signer: key, from: signer.address, to: config.shop, mint, amount, reference }, options),
+    pay: () => client.pay({ signer: key, from: signer.address, to: config.shop, mint, amount, shares, reference }, options),
     spend: () => client.pay({ signer, to: config.shop, mint, amount, reference }, options),
     standing: () => client.standingPrices({ wallet: signer.address, kind: link, item: config.item, mint, amount }, options)
       .then((prices) => ({ link: prices.map((p) => `${p.kind} ${p.amount};`).join('') })),
-    ask: () => client.ask({ signer, ...goods, mint, amount, reference }, options),
+    ask: () => client.ask({ signer, ...goods, mint, amount, shares, reference }, options),
     'spend together': () => Promise.all(Array.from({ length: order.amount }, (_, k) => obey({ ...order, do: 'spend', amount: k + 1 }))),
     status: () => client.status(id, options),
     'end offer': () => client.cancel({ signer, intent: id }, options),
