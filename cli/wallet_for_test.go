@@ -62,7 +62,7 @@ func TestAMultisigImportsEachStep(t *testing.T) {
 		{"deposit 8 TUSD", "only opens the entry", 0, 0},
 		{"deposit 8 TUSD", "Nothing was sent", 8e6, 0},
 		{"open " + other + " TUSD", "", 8e6, 0},
-		{"delegate " + other + " 1 TUSD", "(base64)\n", 8e6, 0},
+		{"delegate " + other + " 1 TUSD " + c.budgetNode(true), "(base64)\n", 8e6, 0},
 		{"request 1 TUSD", "", 8e6, 1e6},
 		{"cancel TUSD", "", 8e6, 0},
 		{"receive-only TUSD", "", 8e6, vault.ReceiveOnly},
