@@ -77,7 +77,7 @@ const forms = {
 };
 
 const exempt = [
-  ...['decodeHex', 'parseAmount', 'parseHash', 'parseIntentId', 'parseKey', 'parseSignature'], // single values
+  ...['decodeHex', 'parseAmount', 'parseHash', 'parseIntentId', 'parseKey', 'parseRoyalty', 'parseSignature'], // single values
   'parseIntentText', // The text is what is signed.
   'verifyIntentSignature', // verifyIntent calls it.
   'verifyProof', // It unpacks a file, and passes the parts to the readers above.
