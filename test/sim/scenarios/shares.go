@@ -7,7 +7,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// In one of splitSeeds lives of a payment, the bank gets a share of it.
+// splitSeeds is the number of scenarios among which one gives the bank a share of its payment.
 const splitSeeds = 3
 
 // foundingVersion returns the newest version of the rules whose network file all programs can read.
