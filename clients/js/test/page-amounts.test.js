@@ -90,7 +90,8 @@ describe('a refund', () => {
 
     await settles(client.refund(id, { signer: shop.signer, amount: '5', reference: 'one cup' }));
     await sees(payee, '#requests', /Paid: 20 TUSD.*5 TUSD of it has been refunded/);
-    const payer = await stage.open(t, ann, link);
+    const payer = await stage.open(t, ann); // A paid checkout hides the buttons that connect a wallet.
+    await payer.goto(link);
     await sees(payer, '#checkout-state', 'You paid 20 TUSD. 5 TUSD of it has been refunded.');
 
     await settles(client.refund(id, { signer: shop.signer, amount: '15', reference: 'the rest' }));
