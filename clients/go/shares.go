@@ -68,9 +68,10 @@ func (c *Client) share(
 
 	s := &ReceivedShare{ID: id, Intent: signed, Header: header}
 
-	if signed.Kind == intent.Pay {
+	switch signed.Kind {
+	case intent.Pay:
 		s.Amount = signed.ShareOf(wallet)
-	} else if signed.Kind == intent.Buy {
+	case intent.Buy:
 		if s.Ask, err = c.AskOf(ctx, f.Intents(), &signed.Intent); err != nil {
 			return nil, err
 		}

@@ -587,7 +587,7 @@ func (e *economy) wantSplitFound(f *firm, home string, b *bill) {
 
 func (e *economy) wantSinglePaymentsStopped(f *firm, home string) {
 	for _, a := range e.node.in(client.Settled) {
-		if a.Signed.From != f.address || !(paid.IsOfRound(a.Signed.Memo) || a.Signed.IsSplit()) {
+		if a.Signed.From != f.address || !paid.IsOfRound(a.Signed.Memo) && !a.Signed.IsSplit() {
 			continue
 		}
 
