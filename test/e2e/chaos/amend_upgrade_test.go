@@ -43,7 +43,8 @@ func copyFile(t *testing.T, from, to string) {
 }
 
 // TestUpgradeAfterAnAdoption lets three members adopt the latest version while the fourth runs the last release. That
-// one halts. Once it is upgraded, it votes again without a command, and the last release refuses its home.
+// one stays behind and asks for an upgrade. Once it is upgraded, it votes again without a command, and the last release
+// refuses its home.
 func TestUpgradeAfterAnAdoption(t *testing.T) {
 	const late = 3
 
@@ -57,7 +58,6 @@ func TestUpgradeAfterAnAdoption(t *testing.T) {
 
 	r := dice(t)
 	w := launch(t, "--members=4", "--observers=0", "--intents=0", "--window=2s")
-	w.expectedError = "computes otherwise"
 
 	for n := range late {
 		w.switchTo(t, binary, current, n)
@@ -73,8 +73,8 @@ func TestUpgradeAfterAnAdoption(t *testing.T) {
 	w.inEpoch(t, 1, 0, 1, 2)
 	eventually(t, goOnWait, func(context.Context) string {
 		log, err := os.ReadFile(filepath.Join(w.home, "logs", w.nodes[late].Name+".log"))
-		if err != nil || !strings.Contains(string(log), "this node stops voting") {
-			return fmt.Sprintf("%s has not halted: %v", w.nodes[late].Name, err)
+		if err != nil || !strings.Contains(string(log), "upgrade Paradox") {
+			return fmt.Sprintf("%s has not asked for an upgrade: %v", w.nodes[late].Name, err)
 		}
 
 		return ""
@@ -97,7 +97,7 @@ func TestUpgradeAfterAnAdoption(t *testing.T) {
 
 	export := exec.CommandContext(t.Context(), old, "snapshot", "export", filepath.Join(t.TempDir(), "snapshot"),
 		"--home", filepath.Join(w.home, "nodes", w.nodes[late].Name))
-	if said, _ := export.CombinedOutput(); !strings.Contains(string(said), "newer version") {
-		t.Errorf("the last release on an amended home: got %q, want it to ask for the newer version", said)
+	if said, _ := export.CombinedOutput(); !strings.Contains(string(said), "upgrade Paradox") {
+		t.Errorf("the last release on an amended home: got %q, want it to ask for an upgrade", said)
 	}
 }
