@@ -368,7 +368,7 @@ test('the store and the outbox are bounded', bounded, async (t) => {
     await playMatch(ann, ben);
 
     await storeBids(stranger(1), 1000, 7200);
-    await until(async () => (await game.outbox.list()).length === 0);
+    await until(async () => (await game.outbox.list()).every(({ wish }) => wish === 'hold'));
     await ben.bid(auction);
   });
 

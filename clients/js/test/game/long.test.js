@@ -80,11 +80,15 @@ async function readAccounts(game, players) {
 /** Gives the players money, and has the studio offer an item that nobody buys. */
 async function setUp(game, players) {
   const { client, studio: signer } = game;
+
+  // The studio pays and offers from the server's outbox, which would otherwise refuse a key that has paid elsewhere.
+  const shop = createParadoxClient({ nodes: game.config.nodes, network: game.config.network, store: game.outbox });
   await client.ensureCanPay({ signer, mint, amount: '990' });
   await Promise.all(
     players.map(async ({ address }) => {
       await client.openEntry({ signer, mint, owner: address });
-      await client.waitFor(await client.pay({ signer, mint, to: address, amount: '49', reference: crypto.randomUUID() }), 'settled');
+      await shop.waitFor(await shop.pay({ signer, mint, to: address, amount: '49', reference: address }), 'settled');
+      await shop.forget(address);
     }),
   );
 
@@ -93,8 +97,6 @@ async function setUp(game, players) {
   const wallets = [signer, ...players].map(({ address }) => address);
   const books = new Books(wallets, await game.balances(...wallets));
 
-  // The offer is in the server's outbox, as one of a shop in the game would be.
-  const shop = createParadoxClient({ nodes: game.config.nodes, network: game.config.network, store: game.outbox });
   await shop.ask({ signer, item, mint, amount: '1000', lifetime: 86_400, reference: 'throne' });
   return books;
 }
@@ -203,7 +205,7 @@ test(`${matches} matches pay each pot once, and the last cost no more than twice
   assert.deepEqual(await readAccounts(game, players), books.accounts);
   assert.deepEqual(new Set(players.flatMap(({ steps }) => steps)), new Set(['openSession']), 'no renewal waits');
   const isDoubtful = (reference) => game.state().doubtful.some(({ id }) => reference.endsWith(id));
-  const mayStay = ({ wish, reference }) => ['bid', 'upkeep'].includes(wish) || reference === 'throne' || isDoubtful(reference);
+  const mayStay = ({ wish, reference }) => ['bid', 'hold', 'upkeep'].includes(wish) || reference === 'throne' || isDoubtful(reference);
   await until(async () => (await game.outbox.list()).every(mayStay));
 
   for (const measure of ['requests', 'bytes']) {
