@@ -381,7 +381,7 @@ class Asks(WithSplits):
         self.assertRaises(ReferenceConflictError, client.ask, WALLET, SWORD, "USDC", "10", reference=1, shares=TENTH)
 
     def test_a_moved_ask_keeps_the_royalty_and_the_commission(self) -> None:
-        client, self.node.royalty = self.start(), 500
+        client, self.node.royalty = self.elsewhere(), 500
         with mock.patch.object(self.node, "fault", "loses requests"):
             self.assertRaises(ParadoxError, self.send, client, "rent")
         self.world.sleep(HOUR)
