@@ -365,7 +365,7 @@ func shorten(wallet string) string {
 	if len(runes) <= longest {
 		return wallet
 	}
-	return string(runes[:5]) + "…" + string(runes[len(runes)-4:])
+	return string(runes[:6]) + "…" + string(runes[len(runes)-4:])
 }
 
 // escape makes text safe between tags and drops what XML cannot hold.

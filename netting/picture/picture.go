@@ -58,7 +58,10 @@ func wide() layout {
 
 // narrow is for phones, which show it at about 0.6 of its size.
 func narrow() layout {
-	return layout{width: 600, height: 1280, margin: 16, top: -52, text: 1.45, columnTop: 352, columnHeight: 400, slot: 28, grossLeft: 248, grossRight: 352, netLeft: 248, netRight: 352, netDrop: 508}
+	return layout{
+		width: 600, height: 1280, margin: 16, top: -52, text: 1.45, columnTop: 352, columnHeight: 400, slot: 28,
+		grossLeft: 257, grossRight: 343, netLeft: 257, netRight: 343, netDrop: 508,
+	}
 }
 
 const (

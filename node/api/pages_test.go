@@ -26,7 +26,7 @@ func TestPagesAreText(t *testing.T) {
 	_, h := serve(t, newFake(t), 0)
 	for path, says := range leafs(t) {
 		r, b := fetch(t, h.URL+path)
-		text := strings.Replace(string(b), `<script src="/assets/page.js" type="module">`, "", 1)
+		text := regexp.MustCompile(`<script src="/assets/(page|address).js" type="module">`).ReplaceAllString(string(b), "")
 		if r.StatusCode != http.StatusOK || !strings.Contains(text, says) || !strings.Contains(text, testNet.Name) {
 			t.Errorf("%s: got %d %s, want status %v, %q in it and %q in it", path, r.StatusCode, text, http.StatusOK, says, testNet.Name)
 		}
@@ -183,7 +183,7 @@ func TestWalletPage(t *testing.T) {
 	}
 }
 
-// The page that checks receipts runs one script of this node's, and loads nothing from elsewhere.
+// The page that checks receipts runs only scripts of this node, and loads nothing from elsewhere.
 func TestReceiptPage(t *testing.T) {
 	_, h := serve(t, newFake(t), 0)
 	r, b := fetch(t, h.URL+"/receipt")
@@ -191,8 +191,8 @@ func TestReceiptPage(t *testing.T) {
 	if r.StatusCode != http.StatusOK || r.Header.Get("Content-Security-Policy") != pagePolicy {
 		t.Errorf("got %d %v, want status %v and Content-Security-Policy %q", r.StatusCode, r.Header, http.StatusOK, pagePolicy)
 	}
-	if n := strings.Count(page, "<script"); n != 1 || !strings.Contains(page, `src="/assets/receipt.js"`) {
-		t.Errorf("got %d scripts in %s, want receipt.js alone", n, page)
+	if n := strings.Count(page, "<script"); n != 2 || !strings.Contains(page, `src="/assets/receipt.js"`) {
+		t.Errorf("got %d scripts in %s, want receipt.js and address.js", n, page)
 	}
 
 	for _, never := range []string{"http://", "https://", "style=", "<style", "onclick"} {

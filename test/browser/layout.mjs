@@ -41,7 +41,7 @@ export function layoutFaults () {
     Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > Math.min(a.height, b.height) / 3
 
   for (const { text, parent, boxes } of words()) {
-    const isNumber = /^[+−]?\d[\d.\u202f]*$/.test(text)
+    const isNumber = /^[+−]?\d[\d.,]*$/.test(text)
     if (isNumber && boxes.some((box) => box.top > boxes[0].top + box.height / 2)) faults.push(`${text} is broken across lines`)
 
     const layer = parent.closest('.dock') // It floats above the page.

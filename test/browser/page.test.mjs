@@ -162,7 +162,7 @@ test('the first page is for newcomers', bounded, async (t) => {
   await page.waitForSelector('#payments a')
   const [path, text] = await page.$eval('#payments a', (a) => [a.pathname, a.textContent])
   const { intent } = await api(path.replace('/intent/', '/api/intents/'))
-  const [amount, symbol] = text.replaceAll('\u202f', '').split(' ')
+  const [amount, symbol] = text.replaceAll(',', '').split(' ')
   assert.deepEqual([intent.kind, Number(intent.amount)], ['pay', Math.round(amount * { TUSD: 1e6, GEM: 1 }[symbol])])
   await page.waitForFunction((old) => document.querySelector('#payments a').pathname !== old, path)
 

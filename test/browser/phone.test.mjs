@@ -57,7 +57,7 @@ for (const [kind, flags] of [['window', ['--window', '2s']], ['plain', []]]) {
 
     const look = async (name) => faults.push(...await inspect(page, `${kind}-${name}`))
     const focused = () => page.evaluate(() => document.activeElement.id || document.activeElement.textContent)
-    const textOf = (selector) => page.$eval(selector, (e) => e.innerText.replaceAll('\u202f', ''))
+    const textOf = (selector) => page.$eval(selector, (e) => e.innerText)
     const sees = (text) => page.waitForFunction((want) => document.body.innerText.includes(want), { polling: 200 }, text)
       .catch(async () => assert.fail(`want ${text}, got:\n${await textOf('body')}`))
 
@@ -81,7 +81,7 @@ for (const [kind, flags] of [['window', ['--window', '2s']], ['plain', []]]) {
     await look('quote')
     await press('#pay > button')
     await sees('It is settled')
-    await sees('876419754.087421')
+    await sees('876,419,754.087421')
     assert.equal(await focused(), 'Pay', 'the focus after Pay')
     await look('paid')
 
@@ -106,7 +106,7 @@ for (const [kind, flags] of [['window', ['--window', '2s']], ['plain', []]]) {
     assert.equal(await focused(), 'checkout', 'the focus after a checkout')
 
     await page.goto(history)
-    assert.match(await textOf('#history'), /−123456789\.123456 TUSD\s+plus a fee of 123456\.789123/)
+    assert.match(await textOf('#history'), /−123,456,789\.123456 TUSD\s+plus a fee of 123,456\.789123/)
     await look('history')
 
     const links = await page.$$eval('#history .settled a', (all) => all.map((a) => a.href))

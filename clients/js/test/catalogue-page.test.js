@@ -10,7 +10,7 @@ import { domain, freePort, series, until, withShop } from './studio.js';
 
 const [phone, desktop] = [{ width: 390, height: 664 }, { width: 1200, height: 800 }];
 const terms = 'A new owner pays the game 5 % of the price to use it.';
-const changed = /The issuer changed this item's picture or description on \d{4}-\d\d-\d\d/;
+const changed = /The issuer changed this item's picture or description on \d+ \w{3} \d{4}/;
 
 async function keepPictures (page, name) {
   for (const [size, colorScheme] of [[desktop, 'dark'], [desktop, 'light'], [phone, 'dark'], [phone, 'light']]) {

@@ -21,6 +21,8 @@ import { deadline } from './network.js';
 const bounded = { timeout: 3 * deadline };
 const until = () => ({ signal: AbortSignal.timeout(deadline) });
 const keyOf = (/** @type {number} */ seed) => createKeypairSigner(new Uint8Array(32).fill(seed));
+const dateOf = (/** @type {number} */ time) =>
+  new Date(1000 * time).toUTCString().replace(/^\w+, 0?(.*) (\S+) GMT$/, '$1, $2 UTC');
 const [operator, agent] = [keyOf(9), keyOf(10)];
 
 /** @type {Awaited<ReturnType<typeof startExplorer>>} */
@@ -140,7 +142,7 @@ async function settleAndCompare (payments) {
 
   for (const [symbol, { owed, moved }] of Object.entries(totals)) {
     const text = await front.page.innerText(`#savings [data-key="${mintOf(symbol).mint}"]`);
-    const shown = /^([\d.]+) \w+\s+saved of ([\d.]+) owed/.exec(text.replaceAll('\u202f', ''))?.slice(1).map(Number);
+    const shown = /^([\d.]+) \w+\s+saved of ([\d.]+) owed/.exec(text.replaceAll(',', ''))?.slice(1).map(Number);
     const isRounded = [owed - moved, owed].every((want, k) => Math.abs(Number(shown?.[k]) - inUnits(want, symbol)) <= 0.0051);
     assert.ok(isRounded, `got ${text}, want ${inUnits(owed - moved, symbol)} saved of ${inUnits(owed, symbol)}`);
   }
@@ -260,7 +262,7 @@ browserTest('a standing session shows its terms, and its payments name its key',
   await settle();
   await pay(agent, ben, 'TUSD', 2_000_000n, { from: dan.address });
 
-  const day = (/** @type {number} */ time) => new Date(1000 * time).toISOString().slice(0, 10);
+  const day = (/** @type {number} */ time) => dateOf(time).split(',')[0];
   const [payee, end] = [`can pay only ${ben.address.slice(0, 6)}`, day(created + 90 * 86_400)];
   const { page, sees, isReadable } = await world.open(`${node}/wallet/${dan.address}`);
   await sees('#sessions', new RegExp(`2\\.002 of 10[.\\d]* TUSD each month${payee}.*; renews \\d.*; until ${end}`));
@@ -325,7 +327,7 @@ browserTest('the front page and Members say when the old rate of a raised fee en
 
   await world.net.paradox('testnet', 'amend', '--home', world.net.home, '--fee-bps', '25', '--notice', '48h');
   const { time } = await poll(async () => (await api('/api/network').catch(() => ({}))).amendments?.at(-1));
-  const end = new Date(1000 * (time + 48 * 3600)).toISOString().replace('T', ' ').replace('.000Z', ' UTC');
+  const end = dateOf(time + 48 * 3600);
   for (const { sees, isReadable } of [front, members]) {
     await sees('#fee-notice', new RegExp(`risen to 0\\.25 %\\s+The old rate of 0\\.1 % ends at ${end}`));
     await isReadable('fee-notice');

@@ -66,7 +66,7 @@ describe('the session form', () => {
     await sees(page, '#mistake', 'Address 2 is not a valid Solana address');
 
     await fill(page, 'open', { payees: shop.address });
-    await sees(page, '#open-summary', /pay only \w{6}…\w{4}, up to 5 TUSD each day.*at most 1830 TUSD in all/);
+    await sees(page, '#open-summary', /pay only \w{6}…\w{4}, up to 5 TUSD each day.*at most 1,830 TUSD in all/);
     await fits(page, 'budget-form');
     await press(page, 'Open the session');
     const [first] = await sessionsOnce(owner, (listed) => listed.length === 1);

@@ -752,18 +752,18 @@ test('a payment beyond the balance is warned of, waits, and can be cancelled lik
   const before = await balance(payee);
   await pay(page, '1250');
   await sees(page, '#entry-text', 'Check the amount');
-  await sees(page, '#pay-quote', /Network fee1.25 TUSDTotal1251.25 TUSDYour balance\d.* TUSD short/);
+  await sees(page, '#pay-quote', /Network fee1.25 TUSDTotal1,251.25 TUSDYour balance\d.* TUSD short/);
   await picture(page, 'short');
   assert.equal(await pending(other), 0);
 
   await press(page, 'Sign anyway');
   await sees(page, '#notice-text', 'is waiting for funds');
-  const row = page.locator('#intents li', { hasText: 'Pay 1250' });
-  await row.getByText(/it needs 1251.25 TUSD, and the wallet can spend \d/).waitFor();
+  const row = page.locator('#intents li', { hasText: 'Pay 1,250' });
+  await row.getByText(/it needs 1,251.25 TUSD, and the wallet can spend \d/).waitFor();
   await row.getByText(/pending at \d of 4 members/).waitFor();
   await page.locator('#pay [name=amount]').fill('0.1');
-  await page.locator('#pay .warning', { hasText: 'Earlier payments that are still waiting need 1251.25 TUSD' }).waitFor();
-  assert.match(await page.textContent('#waiting'), /Payments of 1251.25 TUSD are waiting/, 'the warning in the deposit form');
+  await page.locator('#pay .warning', { hasText: 'Earlier payments that are still waiting need 1,251.25 TUSD' }).waitFor();
+  assert.match(await page.textContent('#waiting'), /Payments of 1,251.25 TUSD are waiting/, 'the warning in the deposit form');
   await row.scrollIntoViewIfNeeded();
   await picture(page, 'waits');
   await row.getByRole('button', { name: 'Cancel' }).click();

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/url"
 	"strings"
-	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/catalogue"
@@ -62,15 +61,6 @@ func (l *leaf) Label(item string) *label {
 	}
 
 	return out
-}
-
-// dayOf returns the day of a time in unix seconds, or "" for 0.
-func dayOf(seconds int64) string {
-	if seconds == 0 {
-		return ""
-	}
-
-	return time.Unix(seconds, 0).UTC().Format(time.DateOnly)
 }
 
 // HasCatalogues reports whether the node shows any studio.

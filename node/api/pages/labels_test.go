@@ -71,7 +71,7 @@ func TestALabelSaysWhoStandsBehindAnItem(t *testing.T) {
 		terms    = "<bdi>A fee of &lt;5 %.</bdi>"
 		issued   = "issued by"
 		unlisted = "not listed here"
-		changed  = "picture or description on 2027-01-15"
+		changed  = "picture or description on 15 Jan 2027"
 		similar  = "case-sensitive"
 		lent     = "picture from"
 		link     = `href="https://explorer.solana.com/address/`

@@ -18,7 +18,7 @@ func TestAUnitPriceIsNeverLessThanTheTrueOne(t *testing.T) {
 		"0.0000003334":            {1, 3e9},
 		"18446744073709551615000": {math.MaxUint64, 1},
 	} {
-		if got := strings.ReplaceAll(unitPrice(ask[0], usd, ask[1], sol), "\u202f", ""); got != want+" USD per SOL" {
+		if got := strings.ReplaceAll(unitPrice(ask[0], usd, ask[1], sol), ",", ""); got != want+" USD per SOL" {
 			t.Errorf("%d for %d: got %q, want %s USD per SOL", ask[0], ask[1], got, want)
 		}
 	}

@@ -182,7 +182,7 @@ func inUnits(text string, decimals uint8) string {
 
 	whole, part, found := strings.Cut(s, ".")
 	for at := len(whole) - 3; at > 0; at -= 3 {
-		whole = whole[:at] + "\u202f" + whole[at:] // a narrow space between thousands
+		whole = whole[:at] + "," + whole[at:]
 	}
 
 	if found {

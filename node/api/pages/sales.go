@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
-	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/market/listings"
@@ -154,6 +153,3 @@ func (l *leaf) chartOf(list []sales.Sale) *chart {
 }
 
 func percentage(fraction float64) string { return fmt.Sprintf("%.1f%%", 100*fraction) }
-
-// minuteOf returns a time in unix seconds as a short date of UTC, such as "9 Jan, 15:04".
-func minuteOf(seconds int64) string { return time.Unix(seconds, 0).UTC().Format("2 Jan, 15:04") }

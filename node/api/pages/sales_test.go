@@ -56,8 +56,8 @@ func TestAPageSaysWhatItsFiguresCover(t *testing.T) {
 
 	for span, want := range map[*sales.Span]string{
 		nil:                                   "has not read any recent sales",
-		{From: 86400, To: 90000}:              "from 2 Jan, 00:00 to 2 Jan, 01:00 UTC.</p>",
-		{From: 60, To: 90000, FirstHeight: 7}: "height 7</a> (1 Jan, 00:01) to 2 Jan, 01:00 UTC. This node has not read",
+		{From: 86400, To: 90000}:              "from 2 Jan 1970, 00:00 UTC to 2 Jan 1970, 01:00 UTC.</p>",
+		{From: 60, To: 90000, FirstHeight: 7}: "height 7</a> (1 Jan 1970, 00:01 UTC) to 2 Jan 1970, 01:00 UTC. This node",
 	} {
 		var got strings.Builder
 

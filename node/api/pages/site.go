@@ -171,9 +171,7 @@ const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 // pageTime bounds how long a page waits for the node's answers.
 const pageTime = 3 * time.Second
 
-func when(seconds int64) string { return time.Unix(seconds, 0).UTC().Format("2006-01-02 15:04:05 UTC") }
-
-// numberOf returns a number with spaces between its thousands.
+// numberOf returns a number with commas between its thousands.
 func numberOf(n uint64) string { return inUnits(fmt.Sprint(n), 0) }
 
 // countOf returns a number with its noun, in the plural unless n is 1.

@@ -1,6 +1,31 @@
 package pages
 
-import "context"
+import (
+	"context"
+	"time"
+)
+
+// dayLayout begins every date, as in web/time.js.
+const dayLayout = "2 Jan 2006"
+
+// when returns a time in unix seconds as a date such as "9 Jan 2027, 15:04:05 UTC".
+func when(seconds int64) string {
+	return time.Unix(seconds, 0).UTC().Format(dayLayout + ", 15:04:05 MST")
+}
+
+// minuteOf is [when] without the seconds.
+func minuteOf(seconds int64) string {
+	return time.Unix(seconds, 0).UTC().Format(dayLayout + ", 15:04 MST")
+}
+
+// dayOf returns the day of a time in unix seconds, or "" for 0.
+func dayOf(seconds int64) string {
+	if seconds == 0 {
+		return ""
+	}
+
+	return time.Unix(seconds, 0).UTC().Format(dayLayout)
+}
 
 // keptSettlements is how many heights' times of settlement a site remembers: those of twenty pages of a history.
 const keptSettlements = 20 * pageIntents

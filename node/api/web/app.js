@@ -1,5 +1,6 @@
 // The parts of the pages Status and Heights that a script draws from the event stream. page.js follows the rest of
 // Status. Everything that the network says becomes a text node, never markup.
+import { copyButton, short } from "./address.js";
 import { savedText, several, units } from "./figures.js";
 import { newestPayments, showJoin } from "./front.js";
 import { NotLive, answerTimeout, follow } from "./live.js";
@@ -38,7 +39,6 @@ import { shareStream } from "./stream.js";
 
   const list = (parent, items) => parent && patchChildren(parent, items);
   const keyed = (key, e) => { e.dataset.key = plain(key); return e; };
-  const short = (s) => (s.length <= 12 ? s : s.slice(0, 6) + "…" + s.slice(-4));
   const named = (key) => names.get(key) || short(key);
   const states = ["waiting", "certifying", "applying", "undoing", "settled", "dropped", "passed", "undone"];
   const known = (s) => (states.includes(s) ? s : "");
@@ -103,8 +103,8 @@ import { shareStream } from "./stream.js";
     Object.assign(at("older"), { href: "?after=" + last, hidden: newest.length < shown || last <= 1 });
   }
 
-  const walletLink = (key) =>
-    Object.assign(make("a", "", short(key)), { href: "wallet/" + encodeURIComponent(key), title: plain(key) });
+  const walletLink = (key) => make("span", "unbroken",
+    Object.assign(make("a", "", short(key)), { href: "wallet/" + encodeURIComponent(key), title: plain(key) }), copyButton(key));
 
   function paymentRow({ id, intent, time }) {
     const mint = mints.get(intent.mint);

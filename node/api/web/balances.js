@@ -2,9 +2,9 @@
 import { canTransact, onAccount, onState, refresh, signer, signsIntents, state } from "./account.js";
 import { showRows } from "./controls.js";
 import { at, make } from "./dom.js";
+import { units } from "./figures.js";
 import { countsAsReceiveOnly } from "./entry.js";
 import { mintNamed, money, node } from "./network.js";
-import { formatDecimal } from "./paradox.js";
 import { poll } from "./poll.js";
 import { describeUnfinished, funds, onVault } from "./vault.js";
 
@@ -24,7 +24,7 @@ const onChain = () => funds?.mints.flatMap(({ mint, entry }) => (entry ? [{ mint
 /** @param {string} mint @param {bigint} amount @param {string} more */
 function drawTile(mint, amount, more) {
   const { symbol, decimals } = mintNamed(mint);
-  const figure = make("p", "big", formatDecimal(amount, decimals));
+  const figure = make("p", "big", units(amount, decimals));
   return make("div", "tile", make("h3", symbol === mint ? "mono" : "", symbol), figure, make("p", "more", more));
 }
 

@@ -11,7 +11,7 @@ import { client, money } from "./network.js";
 import { attempt, failed, report } from "./notice.js";
 import { describeParts, partsOfSale } from "./payees.js";
 import { poll } from "./poll.js";
-import { endsIn, secondsUntil } from "./time.js";
+import { dateOf, endsIn, secondsUntil } from "./time.js";
 
 /** @import { Bid, Lot, ParadoxClient } from "./paradox.js" */
 
@@ -162,7 +162,7 @@ async function close(lot, options) {
 function describeDamaged(lot) {
   const time = lastDamaged();
   if (time < Number(lot.opened) * 1000) return "";
-  return ` A link that you added at ${new Date(time).toLocaleTimeString()} was damaged, so check that no bid is missing.`;
+  return ` A link that you added on ${dateOf(time / 1000)} was damaged, so check that no bid is missing.`;
 }
 
 /**
@@ -171,7 +171,7 @@ function describeDamaged(lot) {
  */
 const describeEnded = (lot) =>
   `You ended the auction of ${itemName(lot.item)}, and nothing is sold. Tell the bidders that their bids stand until ` +
-  `${new Date(Number(lot.expires) * 1000).toLocaleString()}, unless they withdraw them.`;
+  `${dateOf(lot.expires)}, unless they withdraw them.`;
 
 /** @param {Lot} lot */
 const endButton = (lot) =>

@@ -1,16 +1,10 @@
 // The elements that the parts of the wallet page share.
+import { copiedTime, short, toClipboard } from "./address.js";
 import { at, make, plain } from "./dom.js";
 import { encode } from "./paradox.js";
 import { changeSteadily } from "./steady.js";
 
-/** How long a copy button shows its result, in milliseconds. */
-const copiedTime = 2000;
-
-/**
- * Returns the two ends of a long name.
- * @param {string} name
- */
-export const short = (name) => (name.length <= 12 ? name : `${name.slice(0, 6)}…${name.slice(-4)}`);
+export { short };
 
 /**
  * Returns a text as nodes in which each shortened name stays on one line. A browser would break it after the dots.
@@ -82,28 +76,6 @@ export function copies(copy, text) {
       copy.textContent = label;
     }, copiedTime);
   };
-}
-
-/**
- * Reports whether it could copy the text.
- * @param {string} text
- */
-async function toClipboard(text) {
-  try {
-    await navigator.clipboard.writeText(text);
-    return true;
-  } catch {
-    // A page that is served by plain HTTP has no navigator.clipboard.
-    document.addEventListener(
-      "copy",
-      (event) => {
-        event.clipboardData?.setData("text/plain", text);
-        event.preventDefault();
-      },
-      { once: true },
-    );
-    return document.execCommand("copy");
-  }
 }
 
 /** The markup that each row had when it was made. @type {WeakMap<Element, string>} */

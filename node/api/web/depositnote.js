@@ -4,6 +4,7 @@ import { signer } from "./account.js";
 import { isShownDropped } from "./activity.js";
 import { money, storageKey } from "./network.js";
 import { funds } from "./vault.js";
+import { dateOf } from "./time.js";
 
 /**
  * @typedef {object} Note
@@ -64,7 +65,7 @@ export function isUnderWay(mint) {
 export function explainUnderWay(mint) {
   const { move, amount, time } = /** @type {Note} */ (readNote(mint));
   const what = move === "open" ? "the opening of your entry" : `your deposit of ${money(BigInt(amount), mint)}`;
-  const end = new Date(time + lifetime).toLocaleTimeString();
+  const end = dateOf((time + lifetime) / 1000);
   return (
     `Solana does not show ${what}, which may never have been sent. It can still arrive until ${end}, ` +
     "so the page waits that long before it asks you to sign again."

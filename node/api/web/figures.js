@@ -6,14 +6,15 @@
  */
 
 /**
- * Returns base units as a decimal number of whole units, with narrow spaces between thousands.
- * @param {string | number} baseUnits
+ * Returns base units as a decimal number of whole units, with commas between thousands.
+ * @param {bigint | string | number} baseUnits
  */
 export function units(baseUnits, decimals = 0) {
-  const digits = (/^\d+$/.test(`${baseUnits}`) ? `${baseUnits}` : "0").padStart(decimals + 1, "0");
-  const whole = digits.slice(0, digits.length - decimals).replace(/\B(?=(\d{3})+$)/g, "\u202f");
+  const [, sign = "", all = "0"] = /^(-?)(\d+)$/.exec(`${baseUnits}`) ?? [];
+  const digits = all.padStart(decimals + 1, "0");
+  const whole = digits.slice(0, digits.length - decimals).replace(/\B(?=(\d{3})+$)/g, ",");
   const part = digits.slice(digits.length - decimals).replace(/0+$/, "");
-  return part ? `${whole}.${part}` : whole;
+  return sign + (part ? `${whole}.${part}` : whole);
 }
 
 /**

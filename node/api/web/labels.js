@@ -4,6 +4,7 @@ import { drawCells } from "./controls.js";
 import { make } from "./dom.js";
 import { nodeLink } from "./links.js";
 import { isIssuer, itemName, mintBesideName, originOf, tokenOf } from "./names.js";
+import { dayOf } from "./time.js";
 
 /**
  * Draws a mark of an item's full name. A picture that a stranger chose could imitate another item.
@@ -84,8 +85,7 @@ export function drawOrigin(item, { after, ofToken, seller } = {}) {
 
 /** @param {string} part @param {number} seconds */
 function drawChange(part, seconds) {
-  const [day] = new Date(seconds * 1000).toISOString().split("T");
-  return make("p", "changed", `The issuer changed this item's ${part} on ${day}.`);
+  return make("p", "changed", `The issuer changed this item's ${part} on ${dayOf(seconds)}.`);
 }
 
 /**

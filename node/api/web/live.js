@@ -10,6 +10,7 @@
 // A task must therefore draw these elements on every run, also if the node's answer has not changed.
 import { plain } from "./dom.js";
 import { poll } from "./poll.js";
+import { dateOf } from "./time.js";
 
 /** How long the node has to answer, in milliseconds. A frozen node keeps its connections open. */
 export const answerTimeout = 8000;
@@ -30,7 +31,7 @@ const outdated = new Map();
 const wakers = [];
 
 /** When the page was last known to be live. */
-let liveAt = new Date();
+let liveAt = Date.now();
 
 /**
  * @param {Element | null} element
@@ -49,7 +50,7 @@ function draw() {
   if (reason === undefined) return;
 
   /** @type {Record<string, string>} */
-  const texts = { verdict: plain(reason), detail: `This page shows the state of ${liveAt.toLocaleString()}.` };
+  const texts = { verdict: plain(reason), detail: `This page shows the state of ${dateOf(liveAt / 1000)}.` };
   for (const element of document.querySelectorAll("[data-live]")) {
     say(element, texts[`${element.getAttribute("data-live")}`] ?? "unknown");
     element.closest(".banner, .state, .checks li")?.classList.remove(...moods);
@@ -79,7 +80,7 @@ export function follow(task) {
 
     // The other tasks draw again what was replaced while this one failed.
     const hasRecovered = outdated.delete(task);
-    if (outdated.size === 0) liveAt = new Date();
+    if (outdated.size === 0) liveAt = Date.now();
     draw();
     if (hasRecovered && outdated.size === 0) wakers.filter((other) => other !== wake).forEach((other) => other());
     return pause;

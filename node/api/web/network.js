@@ -1,15 +1,16 @@
 // The network of the wallet page: its file, its client, and what this browser stores about it.
 import { at, make, plain } from "./dom.js";
+import { units } from "./figures.js";
 import { directory, nodes } from "./links.js";
 import { warn } from "./notice.js";
 import {
   createParadoxClient,
-  formatDecimal,
   mintOf,
   networkHash,
   parseNetworkFile,
 } from "./paradox.js";
 import { openStore } from "./storage.js";
+import { dateOf } from "./time.js";
 
 /** The node that the page asks where the client has no call. */
 export const node = nodes[0];
@@ -87,7 +88,7 @@ export async function showSuccessor() {
   const { successor } = await (await fetch(`${node}/api/network`)).json();
   if (!successor) return;
 
-  const since = new Date(successor.since * 1000).toLocaleString();
+  const since = dateOf(successor.since);
   at("successor-name").textContent = `This node names a successor: ${plain(successor.name)}`;
   at("successor-text").textContent =
     `Move there from ${since} on: the command paradox wallet move takes everything ` +
@@ -118,8 +119,8 @@ export const mintNamed = (name) => unlistedMints.get(name) ?? mintOf(client.netw
  */
 export function money(amount, name) {
   const mint = mintNamed(name);
-  return `${formatDecimal(amount, mint.decimals)} ${mint.symbol}`;
+  return `${units(amount, mint.decimals)} ${mint.symbol}`;
 }
 
 /** @param {bigint} lamports */
-export const sol = (lamports) => `${formatDecimal(lamports, 9)} SOL`;
+export const sol = (lamports) => `${units(lamports, 9)} SOL`;

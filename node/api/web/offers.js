@@ -4,11 +4,12 @@ import { cancelButton, purchases, submit, unsettled } from "./activity.js";
 import { entryOf } from "./cards.js";
 import { button, short } from "./controls.js";
 import { make, plain } from "./dom.js";
+import { units } from "./figures.js";
 import { drawArt, drawConditions, drawName, drawOrigin } from "./labels.js";
 import { goodsName, isIssuer, tokenNames, tokenOf } from "./names.js";
 import { client, mintNamed, money, sol, store } from "./network.js";
 import { attempt } from "./notice.js";
-import { PARADOX_ERROR__CLIENT__REFUSED, entryRent, formatDecimal, isParadoxError, parseIntentText } from "./paradox.js";
+import { PARADOX_ERROR__CLIENT__REFUSED, entryRent, isParadoxError, parseIntentText } from "./paradox.js";
 import { describeParts, drawParts, partsOfAsk } from "./payees.js";
 import { quote, showQuote } from "./quote.js";
 import { priceButton } from "./sell.js";
@@ -155,7 +156,7 @@ function unitPrice({ amount, mint, item, quantity = 1n }) {
   let scaled = amount * 10n ** BigInt(token.decimals);
   let { decimals } = paid;
   for (; scaled < 1000n * quantity; decimals++) scaled *= 10n;
-  return `${formatDecimal((scaled + quantity - 1n) / quantity, decimals)} ${paid.symbol} per ${token.symbol}`;
+  return `${units((scaled + quantity - 1n) / quantity, decimals)} ${paid.symbol} per ${token.symbol}`;
 }
 
 /**

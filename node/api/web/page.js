@@ -1,5 +1,6 @@
 // Follows a page that the node renders: it fetches the page again, and patches the main part. So the templates are the
 // only code that draws a state. The page rests once its main part has lost the attribute data-follow.
+import "./address.js";
 import { NotLive, answerTimeout, follow } from "./live.js";
 import { patch } from "./patch.js";
 

@@ -2,6 +2,7 @@
 import { at, make, plain, sentence, withCode } from "./dom.js";
 import { maxProofBytes, networkHash, parseNetworkFile, proofSteps } from "./paradox.js";
 import { payeesButton, payeesSection } from "./receiptpayees.js";
+import { dateOf } from "./time.js";
 
 // How long the check works before the page may draw and hear a click, in milliseconds.
 const slice = 40;
@@ -31,8 +32,6 @@ async function run(data, signal) {
     until = performance.now() + slice;
   }
 }
-
-const when = (seconds) => new Date(Number(seconds) * 1000).toISOString().replace("T", " ").replace(".000Z", " UTC");
 
 /**
  * Returns what has failed and its first cause as sentences, without the steps between them.
@@ -98,11 +97,11 @@ function showReport(name, report) {
   const { signers } = report;
   const link = (/** @type {string} */ page, /** @type {unknown} */ key) =>
     report.network === own ? Object.assign(make("a", "", `${key}`), { href: `${page}/${key}` }) : `${key}`;
-  const dated = report.time === undefined ? "" : `, dated ${when(report.time)}`;
+  const dated = report.time === undefined ? "" : `, dated ${dateOf(report.time)}`;
   const height = make("span", "", link("round", report.height), dated);
   const facts = [["Intent", report.id && link("intent", report.id)], ["Batch", report.batch || undefined], ["Height", height]];
   if (signers.length > 0) facts.push(["Signed by", `${signers.map((m) => m.name).join(", ")}: weight ${report.weight} of ${report.totalWeight}`]);
-  if (report.until !== undefined) facts.push(["Counts until", when(report.until)]);
+  if (report.until !== undefined) facts.push(["Counts until", dateOf(report.until)]);
   const found = table("What the file has", facts);
   if (report.intent !== undefined) found.append(make("pre", "mono", report.intent));
 

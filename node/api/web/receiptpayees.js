@@ -1,6 +1,7 @@
 // Who gets what of a payment or a sale, for the page that checks receipts.
 import { make } from "./dom.js";
-import { createParadoxClient, formatDecimal, proceedsOf } from "./paradox.js";
+import { units } from "./figures.js";
+import { createParadoxClient, proceedsOf } from "./paradox.js";
 
 /** @typedef {{ to: string, amount: bigint, mint: string }} Payee */
 /** @typedef {ReturnType<typeof import("./paradox.js").parseNetworkFile>} NetworkFile */
@@ -16,7 +17,7 @@ const timeout = 10_000;
  */
 export function payeesSection(file, payees, item) {
   const mint = /** @type {import("./paradox.js").Mint} */ (file.mints.find((m) => m.mint === payees[0].mint));
-  const money = (/** @type {bigint} */ amount) => `${formatDecimal(amount, mint.decimals)} ${mint.symbol}`;
+  const money = (/** @type {bigint} */ amount) => `${units(amount, mint.decimals)} ${mint.symbol}`;
 
   const rows = payees.map(({ to, amount }, index) => {
     const main = item === undefined ? "Payee " : "Seller ";

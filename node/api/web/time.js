@@ -20,12 +20,35 @@ export function endsIn(time) {
   return left < 2 * day ? `ends in ${Math.round(left / hour)} h` : `ends in ${Math.round(left / day)} days`;
 }
 
+/** The parts of a date. The pages are in English, so only the time zone is the reader's. */
+const dateParts = new Intl.DateTimeFormat("en-US", {
+  year: "numeric", month: "short", day: "numeric", hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZoneName: "short",
+});
+
 /**
- * Returns a date and a time of day.
+ * @param {bigint | number} time is in unix seconds.
+ * @returns {Record<string, string>}
+ */
+const partsOf = (time) =>
+  Object.fromEntries(dateParts.formatToParts(Number(time) * 1000).map(({ type, value }) => [type, value]));
+
+/**
+ * Returns a day, such as "9 Feb 2027".
  * @param {bigint | number} time is in unix seconds.
  */
-export const dateOf = (time) =>
-  new Date(Number(time) * 1000).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
+export function dayOf(time) {
+  const parts = partsOf(time);
+  return `${parts.day} ${parts.month} ${parts.year}`;
+}
+
+/**
+ * Returns a day and a time, such as "9 Feb 2027, 15:04 UTC".
+ * @param {bigint | number} time is in unix seconds.
+ */
+export function dateOf(time) {
+  const parts = partsOf(time);
+  return `${dayOf(time)}, ${parts.hour}:${parts.minute} ${parts.timeZoneName}`;
+}
 
 /**
  * Returns a duration exactly, such as "7 days" or "90 min".

@@ -70,7 +70,7 @@ test('test money whose answer was lost is deposited once', bounded, async (t) =>
   await sees(page, '#notice-text', 'No test money');
 
   await press(page, 'Get test money');
-  await sees(page, '#result', 'You got 1000 TUSD');
+  await sees(page, '#result', 'You got 1,000 TUSD');
   await sees(page, '#balances .big', /^1000$/);
   assert.deepEqual(signed, []);
 });
