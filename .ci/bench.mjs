@@ -10,6 +10,7 @@ import { dirname, join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { backendRows } from './bench-backends.mjs'
 import { clientRows } from './bench-clients.mjs'
 import { heightsDuring, sustained } from './bench-heights.mjs'
 import { mixedRatio, processorSeconds, statusOf, withMembers } from './bench-members.mjs'
@@ -483,6 +484,7 @@ const rows = {
   'pause-sessions': pauseRow('at 13 s of finality, while a session opens every 15 s', 'towerbft', openSessions),
   ...walletRows(paradox, paced),
   ...clientRows(paradox, whileUp),
+  ...backendRows(paradox, whileUp),
   ...referenceRows(paradox, whileUp, goBenchmark),
   ...sessionRows(generator, whileUp, founding('solana')),
   peers: {
