@@ -19,7 +19,7 @@ _SURVEY_EVERY = 60
 _CREATED_AHEAD = 30
 _PAST = "it is signed by a past committee"
 # The paths whose answers can have a receipt or a confirmation.
-_HAS_PROOFS = re.compile(r"/api/(intents[/?]|rounds/\d+/proof/)")
+_HAS_PROOFS = re.compile(r"/api/(intents[/?]|statuses$|rounds/\d+/proof/)")
 
 
 def _copy_of(change: dict[str, Any]) -> dict[str, Any]:

@@ -34,7 +34,7 @@ class Identity:
         outbox = self.client.outbox
         if (text := outbox._note(self._name)) is None:
             own = {"key": self.key, "to": self.to, "product": self.product}
-            text = outbox._add_note(self._name, json.dumps(own, separators=(",", ":")))
+            text = self.client._write(lambda: outbox._add_note(self._name, json.dumps(own, separators=(",", ":"))))
         self._compare(text, None)
 
     @property

@@ -2,12 +2,14 @@
 
 import functools
 import hashlib
+import threading
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
 from . import encoding as enc
 from ._copies import check_copies
+from ._forks import PerProcess
 from .errors import EncodingError, ProofError
 from .intent import _key_bytes
 from .network import Member, NetworkFile, threshold
@@ -15,6 +17,9 @@ from .signature import verify_signature
 
 MAX_MEMBERS = 21
 MAX_HEADER = 8 << 10
+_MAX_CERTIFICATES = 512  # verified ones that a process remembers; a window of 30 s has up to 300 slices
+
+_checking = PerProcess(threading.Lock)
 
 _DIGESTS = ("network", "leader", "vrf_output", "previous", "outcome_root", "state_digest", "cut_hash", "settlement_head")
 _SMALL = ("epoch", "generation", "view")
@@ -106,13 +111,21 @@ def _check_commits(members: tuple[Member, ...], certificate: dict[str, Any], pro
     if type(view) is not int or not proposed <= view < 2**32:
         raise ProofError(f"committed at view {view}, first proposed at {proposed}")
 
-    vote, places, weight, last = commit(view), {m.key: k for k, m in enumerate(members)}, 0, -1
-    for s in certificate["signatures"]:
-        at = places.get(s["member"], -1)
+    signatures = tuple((s["member"], s["sig"]) for s in certificate["signatures"])
+    with _checking.get():  # The waits of a height all wake at once, and only the first has to do the work.
+        _check_quorum(tuple(members), commit(view), signatures)
+
+
+@functools.lru_cache(maxsize=_MAX_CERTIFICATES)
+def _check_quorum(members: tuple[Member, ...], vote: bytes, signatures: tuple[tuple[str, str], ...]) -> None:
+    """Checks the signatures of a vote. Only a success is remembered, and only for exactly these arguments."""
+    places, weight, last = {m.key: k for k, m in enumerate(members)}, 0, -1
+    for member, signature in signatures:
+        at = places.get(member, -1)
         if at <= last:
-            raise ProofError(f"{s['member']} is not a member, or not in the members' order, or signed twice")
-        if not verify_signature(_key_bytes(s["member"]), vote, enc.unbase58(s["sig"], 64)):
-            raise ProofError(f"the signature of {s['member']} is wrong")
+            raise ProofError(f"{member} is not a member, or not in the members' order, or signed twice")
+        if not verify_signature(_key_bytes(member), vote, enc.unbase58(signature, 64)):
+            raise ProofError(f"the signature of {member} is wrong")
         last, weight = at, weight + members[at].weight
     if weight <= threshold(members):
         raise ProofError(f"weight {weight} of {sum(m.weight for m in members)} is not a quorum")

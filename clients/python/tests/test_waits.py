@@ -7,7 +7,7 @@ import paradox
 from lives.book import FILE, PLAYER, WALLET
 from lives.life import FILE_STORE, living
 from paradox import DroppedError, IntentError
-from paradox._node import POLL
+from paradox._crowd import POLL
 
 HOUR = 3600
 
