@@ -1,8 +1,8 @@
 // The command paradox-agent-wallet on a real network, with the official SDK's clients as its hosts. The session's use shows what was charged.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { after, before, test as unbounded } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -14,7 +14,7 @@ import { openPurchaseStore } from '@phantom-paradox/x402';
 import { Purchases } from '../packages/x402/dist/purchases.js';
 import { readConfig } from '../packages/x402/dist/wallet/config.js';
 import { buyThroughKills } from './agent/kills.js';
-import { Shop, listen } from './agent/shop.js';
+import { Shop, listen, rows } from './agent/shop.js';
 import { Stage, assertFails, command, goodsOf, ticketIn, words } from './agent/stage.js';
 import { deadline } from './network.js';
 
@@ -62,6 +62,8 @@ async function stopOf (wallet, name, args) {
   assertFails(result, /^Nothing was charged, because an equal call from 20\d\d-.* has not received its result/);
   return ticketIn(result);
 }
+
+const fileIn = (result) => /in the file (.+)/.exec(words(result))[1];
 
 /** Runs a scenario, and checks what it has taken from the session. */
 async function charging (want, scenario) {
@@ -162,7 +164,7 @@ test('a ticket outlives its wallet, and a paid answer also its seller', () => ch
   // Another URL is not shown the payment.
   const tickets = await Promise.all(Object.values(calls).map((call) => stopOf(first, ...call)));
   const changed = await stage.start({ seller: stage.listing('shop', '/current') });
-  assertFails(await changed.result(tickets[0]), /entry for the seller has changed/);
+  assertFails(await changed.result(tickets[0]), /the seller's URL or payee has changed/);
   await changed.kill();
 
   const results = await Promise.all(tickets.flatMap((ticket) => [first.result(ticket), second.result(ticket)]));
@@ -225,8 +227,8 @@ test('an agent buys from a plain API', () => charging(3n * fixedCost, async () =
   assert.deepEqual(JSON.parse(posted.content[0].text), { goods: goodsOf(posted), method: 'POST', type: 'application/json', body: '{"a":1}' });
   assertFails(failed, /the model is down\n.*status 500\.\nNothing was charged/);
   assertFails(missing, /status 404/);
-  assert.deepEqual([image.content[0], binary.content[0].resource.blob], [{ type: 'image', mimeType: 'image/png', data: '////' }, '////']);
-  assert.match(words(file), /status 303 and the location \/admin\.\nThe wallet has paid/);
+  assert.deepEqual([image, binary].map((result) => readFileSync(fileIn(result), 'hex')), ['ffffff', 'ffffff']);
+  assert.match(words(file), /status 303 and the location http:\/\/[\d.:]+\/admin\.\nThe wallet has paid/);
   assert.ok(!shop.urls.includes('/admin'), 'got a request that has followed a redirect');
 }));
 
@@ -237,7 +239,7 @@ test('an API gets no request and no payment beyond its entry', () => charging(0n
     ['web__request', { path: '/dear' }, /asks for up to 0\.010001 TUSD/],
     ['web-impostor__request', { path: '/ask' }, /another address/],
     ['web__request', { path: '/moved' }, /redirects to another URL/],
-    ['web__request', { path: `/free?type=txt&size=${(6 << 20) + 1}&byte=120` }, /more than 6 MiB/],
+    ['web__request', { path: `/free?type=txt&size=${(32 << 20) + 1}&byte=120` }, /more than 32 MiB/],
     ['web__request', { path: '/%2e%2e/admin' }, /must stay below/],
     ['web__request', { path: '/ask', headers: { 'X-Original-URL': '/admin' } }, /only the headers/],
     ['web__other', { path: '/ask' }, /no such tool/],
@@ -248,10 +250,45 @@ test('an API gets no request and no payment beyond its entry', () => charging(0n
   assert.deepEqual(shop.urls.map((url) => url.split('?')[0]), ['/v1/dear', '/v1/ask', '/v1/moved', '/v1/free']);
 }));
 
-test("an API's largest answer arrives, and a larger one is reported with its charge", () => charging(2n * fixedCost, async () => {
-  const sized = (size) => second.call('web__request', { path: `/sized?type=txt&size=${size}&byte=1` });
-  assert.equal((await sized(6 << 20)).content[0].resource.blob.length, 8 << 20);
-  assertFails(await sized((6 << 20) + 1), /more than 6 MiB\. The wallet has paid 0\.001 TUSD.*\)\.$/);
+test("an API's largest answer arrives as a file, and a larger one costs nothing", () => charging(fixedCost, async () => {
+  const sized = (size) => second.call('web__request', { path: `/sized?type=tiff&size=${size}&byte=1` });
+  const largest = await sized(32 << 20);
+  assert.match(words(largest), /33554432 bytes of the type image\/tiff[^]*The wallet has paid 0\.001 TUSD/);
+  assert.ok(readFileSync(fileIn(largest)).equals(Buffer.alloc(32 << 20, 1)), 'want the body in the file');
+  assertFails(await sized((32 << 20) + 1), /Nothing was charged\.$/);
+}));
+
+test('a long answer is read in parts from any copy, for one payment', () => charging(fixedCost, async () => {
+  const parts = [await first.call('web__request', { path: '/rows?count=4000' })];
+  const [, count, ticket] = /part 1 of (\d+) .*ticket "(\w+)" and the part 2/.exec(parts[0].content[0].text);
+  for (let part = 2; part <= count; part++) parts.push(await [first, second][part % 2].result(ticket, part));
+
+  parts.forEach(({ content }) => assert.match(content[0].text, /^The wallet has paid 0\.001 TUSD/));
+  const whole = parts.map(({ content }) => content[1].text).join('');
+  assert.equal(whole, `${rows(4000)}\nThe response has the status 200.\nlink: </rows?page=2>; rel="next"`);
+  assertFails(await first.result(ticket, 8), /it has the parts 1 to 7\. The wallet has paid/);
+}));
+
+test('a result whose file cannot be written is not bought again, and its file ends with it', () => charging(fixedCost, async () => {
+  const journal = join(net.directory, 'blocked');
+  const files = join(journal, 'tickets', `${networkOf(net.file).hash}.${owner.signer.address}.files`);
+  const wallet = await stage.start({ journal });
+  writeFileSync(files, '');
+
+  const call = ['web__request', { path: '/sized?type=tiff&size=1&byte=255' }];
+  assertFails(await wallet.call(...call), /cannot return the result: .*The wallet has paid/);
+  const ticket = await stopOf(wallet, ...call);
+  rmSync(files);
+  const file = fileIn(await wallet.result(ticket));
+  assert.equal(readFileSync(file, 'hex'), 'ff');
+
+  // A copy that starts deletes the files that have no result.
+  const orphan = join(files, '0123456789abcdef');
+  cpSync(dirname(file), orphan, { recursive: true });
+  const next = await stage.start({ journal });
+  await stage.until(() => !existsSync(orphan));
+  assert.ok(existsSync(file), 'want the file of a result that is kept');
+  await Promise.all([wallet, next].map(({ host }) => host.close()));
 }));
 
 test('nothing is signed beyond the limits of the configuration', () => charging(0n, async () => {
@@ -274,7 +311,9 @@ test('nothing is signed beyond the limits of the configuration', () => charging(
 
 test('the largest result that is sold arrives, and a larger one costs nothing', () => charging(fixedCost, async () => {
   const most = (8 << 20) - JSON.stringify({ content: [{ type: 'text', text: '' }], _meta: {} }).length;
-  assert.equal((await first.call('shop__sized', { question: `${most}` })).content[0].text.length, most);
+  const program = await stage.start({ 'part-size': '9000000' });
+  assert.equal((await program.call('shop__sized', { question: `${most}` })).content[0].text.length, most);
+  await program.host.close();
   assertFails(await first.call('shop__sized', { question: `${most + 1}` }), /answer_too_large.*Nothing was charged/);
 }));
 
@@ -452,7 +491,7 @@ test('a wrong flag is named', async () => {
     ['wallet', undefined], ['wallet', 'nobody'], ['key', join(net.directory, 'none')], ['max-price', '0.01'], ['max-price', '1e3 TUSD'], ['max-price', '1 GOLD'],
     ['seller', 'shop'], ['seller', `a__b,${shop.url},${payee}`], ['seller', `wallet,${shop.url},${payee}`], ['seller', `shop,http://shop.example/,${payee}`],
     ['seller', `shop,${shop.url},nobody`], ['seller', Array(2).fill(`shop,${shop.url},${payee}`)], ['api', `web,${shop.url}?key=1,${payee}`], ['api', `web,http://shop.example/,${payee}`],
-    ['journal', 'relative'], ['wait', '0'], ['wait', 'soon'],
+    ['journal', 'relative'], ['wait', '0'], ['wait', 'soon'], ['part-size', '999'], ['part-size', '9000001'], ['part-size', 'all'],
   ];
   for (const [flag, value] of wrong) await assert.rejects(readConfig(flags({ [flag]: value })), new RegExp(`^Error: --${flag}\\b`), `--${flag} ${value}`);
 });

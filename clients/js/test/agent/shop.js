@@ -16,6 +16,9 @@ import { z } from 'zod';
 const inputSchema = z.object({ question: z.string(), price: z.string().optional() });
 const text = (words) => ({ content: [{ type: 'text', text: words }] });
 
+/** Returns a table whose rows have 50 bytes each. */
+export const rows = (count) => Array.from({ length: count }, (_, k) => `${`row${k},`.padEnd(49, 'x')}\n`).join('');
+
 /** Serves a handler on a free port. */
 export async function listen (handler) {
   const server = createServer(handler).listen(0, '127.0.0.1');
@@ -90,7 +93,7 @@ export class Shop {
   #api (payTo) {
     const { seller } = this;
     const accepts = { scheme: 'exact', network: seller.network, payTo, price: '0.001 TUSD' };
-    const prices = { '/v1/dear': { accepts: { ...accepts, price: '0.010001 TUSD' } }, '/v1/ask': { accepts }, '/v1/sized': { accepts }, '/v1/file': { accepts } };
+    const prices = { '/v1/dear': { accepts: { ...accepts, price: '0.010001 TUSD' } }, '/v1/ask': { accepts }, '/v1/sized': { accepts }, '/v1/rows': { accepts }, '/v1/file': { accepts } };
     const server = new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme);
     const note = (request, _, next) => {
       this.urls.push(request.url);
@@ -104,6 +107,7 @@ export class Shop {
         (error) => response.status(500).send(error.message),
       ))
       .get(['/v1/sized', '/v1/free'], ({ query }, response) => response.type(query.type).send(Buffer.alloc(Number(query.size), Number(query.byte))))
+      .get('/v1/rows', ({ query }, response) => response.type('csv').cookie('visitor', 'secret').links({ next: '/v1/rows?page=2' }).send(rows(query.count)))
       .get('/v1/moved', (_, response) => response.redirect(307, '/admin'))
       .get('/v1/file', (_, response) => response.redirect(303, '/admin'));
   }

@@ -112,6 +112,6 @@ export class Stage {
 
     const call = (name, args, options) => host.callTool({ name, arguments: args }, ...revision === 2025 ? [undefined] : [], { timeout: deadline, ...options });
     const books = async () => (await call('wallet_purchases')).structuredContent;
-    return { host, pid: transport.pid, kill, call, books, result: (ticket) => call('wallet_result', { ticket }) };
+    return { host, pid: transport.pid, kill, call, books, result: (ticket, part) => call('wallet_result', { ticket, part }) };
   }
 }

@@ -10,6 +10,7 @@ import { createMemoryPurchaseStore } from '../dist/purchasestore.js';
 import { Books } from '../dist/wallet/books.js';
 import { Copies } from '../dist/wallet/copies.js';
 import { Database } from '../dist/wallet/database.js';
+import { Files } from '../dist/wallet/files.js';
 import { Journal } from '../dist/wallet/journal.js';
 import { migrate } from '../dist/wallet/migration.js';
 
@@ -98,6 +99,24 @@ test('a delivered result lasts a day and any other 30 days, and their payments s
 
   const files = readdirSync(directory).filter((name) => name.startsWith('tickets'));
   assert.deepEqual(files.filter((name) => readFileSync(join(directory, name)).includes('a secret')), [], 'the files that still have a result');
+});
+
+test('a file is deleted with its result, also if another copy has deleted that', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'], now: Date.now() });
+  const { directory, open } = setUp(t);
+  const [first, second] = [await open(), await open()];
+  const files = new Files(join(directory, 'files'));
+  await files.sweep(() => false);
+
+  const tickets = ['delivered', 'unclaimed'].map((name) => first.begin(name).entry.ticket);
+  tickets.forEach((ticket) => first.journal.end(ticket, 'done'));
+  const paths = await Promise.all(tickets.map((ticket) => files.save(ticket, 1, 'image/tiff', Buffer.from('a'))));
+  first.journal.deliver(tickets[0]);
+
+  t.mock.timers.tick(day);
+  first.journal.sweep();
+  await files.sweep((ticket) => second.journal.has(ticket));
+  assert.deepEqual(paths.map((path) => existsSync(path)), [false, true]);
 });
 
 test('the books count each payment once, also a late one, and read no finished purchase', async (t) => {

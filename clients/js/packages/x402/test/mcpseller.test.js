@@ -1,11 +1,10 @@
-// The agent's wallet passes on no result that would disconnect its host.
+// The agent's wallet keeps a paid result, however much it grows when it is read.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { x402Client } from '@x402/core/client';
 
 import { McpSeller } from '../dist/wallet/mcpseller.js';
-import { Refusal } from '../dist/wallet/seller.js';
 
 /** Returns what the agent gets for the bytes of a seller's result. */
 function resultOf (...parts) {
@@ -14,11 +13,12 @@ function resultOf (...parts) {
   return seller.send({ name: 'ask', arguments: {} }, { payer, client: new x402Client(), reference: 'ticket' });
 }
 
-test('a result that is small as it arrives, and too large as it leaves, is refused', async () => {
+test('a result that is small as it arrives, and too large for one message as it leaves, is kept', async () => {
   const textOf = (bytes) => resultOf('{"content":[{"type":"text","text":"', bytes, '"}]}');
   assert.equal((await textOf(Buffer.alloc(8 << 20, 'x'))).content[0].text.length, 8 << 20);
 
   // A byte that is not UTF-8 becomes three, and 1e20 becomes 21 digits.
-  await assert.rejects(textOf(Buffer.alloc(4 << 20, 0xff)).then(() => undefined), Refusal);
-  await assert.rejects(resultOf('{"structuredContent":{"numbers":[', '1e20,'.repeat(500_000), '0]}}').then(() => undefined), Refusal);
+  assert.equal((await textOf(Buffer.alloc(4 << 20, 0xff))).content[0].text.length, 4 << 20);
+  const { structuredContent } = await resultOf('{"structuredContent":{"numbers":[', '1e20,'.repeat(500_000), '0]}}');
+  assert.equal(structuredContent.numbers.length, 500_001);
 });

@@ -3,16 +3,13 @@ import { specTypeSchemas } from '@modelcontextprotocol/server';
 import type { CallToolResult, Implementation, Tool } from '@modelcontextprotocol/server';
 import { wrapFetchWithPayment } from '@x402/fetch';
 
-import { isFailure, isObject, maxResultBytes, offerIn, outcomeKey } from '../toolwire.js';
+import { isFailure, isObject, offerIn, outcomeKey } from '../toolwire.js';
 import type { ToolResult } from '../toolwire.js';
 import { Catalogue } from './catalogue.js';
 import type { Listing } from './config.js';
 import { Connection } from './connection.js';
-import { Refusal, refusalBy } from './seller.js';
+import { refusalBy } from './seller.js';
 import type { Call, Means, Seller } from './seller.js';
-
-// A result can grow when it is encoded again or a value becomes text, and a host of the official SDK disconnects at a message of 10 MiB.
-const maxConvertedBytes = maxResultBytes + (3 << 19);
 
 export class McpSeller implements Seller {
   private readonly connection: Connection;
@@ -36,11 +33,7 @@ export class McpSeller implements Seller {
       throw refusalBy(this.listing, offer.error);
     }
 
-    const contents = contentsOf(reply);
-    if (Buffer.byteLength(JSON.stringify(contents)) > maxConvertedBytes) {
-      throw new Refusal('The result is too large to be passed on.');
-    }
-    return { ...contents, ...(isFailure(reply) && { isError: true }) };
+    return { ...contentsOf(reply), ...(isFailure(reply) && { isError: true }) };
   }
 
   async check(): Promise<void> {

@@ -11,6 +11,7 @@ import { Books } from './books.js';
 import type { Config } from './config.js';
 import { Copies } from './copies.js';
 import { Database } from './database.js';
+import { Files } from './files.js';
 import { Journal } from './journal.js';
 import { migrate } from './migration.js';
 
@@ -18,8 +19,9 @@ import { migrate } from './migration.js';
 export interface Storage {
   readonly payer: Payer;
   readonly journal: Journal;
+  readonly files: Files;
   readonly books: Books;
-  /** Imports the purchases of 0.11.0. Only a copy that serves does so, because that release can still be running when an entry is written. */
+  /** Imports the purchases of 0.11.0. Only a copy that serves does so, because that release can still be running during `entry`. */
   readonly migrate: () => Promise<void>;
   /** Leaves this copy's unfinished purchases to the others. */
   readonly close: () => void;
@@ -33,9 +35,11 @@ export async function openStorage({ network, nodes, signer, wallet, journal: dir
   // A reference belongs to one wallet on one network, and so does a ticket.
   const tickets = join(directory, 'tickets');
   const copies = new Copies(join(tickets, 'copies'));
-  const database = await Database.open(join(tickets, `${networkOf(network).hash}.${wallet}.sqlite`));
+  const name = `${networkOf(network).hash}.${wallet}`;
+  const database = await Database.open(join(tickets, `${name}.sqlite`));
+  const files = new Files(join(tickets, `${name}.files`));
   const journal = new Journal(database, copies);
   const books = new Books(database, payer);
 
-  return { payer, journal, books, migrate: () => migrate(join(directory, 'answers'), payer, database, journal, books), close: () => copies.close() };
+  return { payer, journal, files, books, migrate: () => migrate(join(directory, 'answers'), payer, database, journal, books), close: () => copies.close() };
 }

@@ -1,9 +1,6 @@
 // What the wallet tells the agent, in sentences that it can repeat to its owner.
-import type { CallToolResult } from '@modelcontextprotocol/server';
 import { formatDecimal } from '@phantom-paradox/core';
 import type { Mint } from '@phantom-paradox/core';
-
-import { isObject } from '../toolwire.js';
 
 // The longest quotation of an error, which can hold a seller's whole response.
 const maxQuotation = 300;
@@ -16,11 +13,7 @@ export const money = (units: bigint, { decimals, symbol }: Pick<Mint, 'decimals'
 
 export const dateOf = (milliseconds: number): string => new Date(milliseconds).toISOString();
 
-/** Adds the wallet's note to a result. Some hosts show only the structured content, so that gets it too, in place of any field that imitates it. */
-export function withNote(result: CallToolResult, text: string): CallToolResult {
-  const { content, structuredContent } = result;
-  return { ...result, content: [...content, { type: 'text', text }], ...(isObject(structuredContent) && { structuredContent: { ...structuredContent, wallet_note: text } }) };
-}
+export const useTicket = (ticket: string): string => `Call wallet_result with the ticket "${ticket}"`;
 
 /** Returns the beginning of an error's message, on one line. */
 export const brief = (error: unknown): string => messageOf(error).slice(0, maxQuotation).replace(/[\s\p{C}]+/gu, ' ');
