@@ -433,9 +433,17 @@ test('agents get their own answers through kills, and all books agree', async (t
   t.diagnostic(await buyThroughKills(stage, 24, 12));
 });
 
-test("the entry starts the wallet without the terminal's PATH and directory", async () => {
-  const { stdout } = await run(command, ['entry', ...flags({ network: 'demo/network.json', key: 'ample.json' })], { cwd: net.directory });
-  const wallet = await stage.connect({ ...JSON.parse(stdout).mcpServers.wallet, cwd: '/', env: { PATH: net.home } });
+test("the configuration starts the wallet without the terminal's PATH, directory and variables", async () => {
+  // The check would not start if it got the terminal's NODE_OPTIONS.
+  const options = { cwd: net.directory, env: { NODE_EXTRA_CA_CERTS: 'ca.pem', NODE_OPTIONS: '--require ./terminal.cjs' } };
+  writeFileSync(join(net.directory, 'terminal.cjs'), '');
+  writeFileSync(join(net.directory, 'ca.pem'), '');
+  const { stdout, stderr } = await run(command, ['entry', ...flags({ network: 'demo/network.json', key: 'ample.json' })], options);
+  assert.match(stderr, /will not get the tool shop__dotted\.name: models take only names/);
+
+  const launch = JSON.parse(stdout).mcpServers.wallet;
+  assert.deepEqual(launch.env, { NODE_EXTRA_CA_CERTS: join(realpathSync(net.directory), 'ca.pem') });
+  const wallet = await stage.connect({ ...launch, cwd: '/', env: { ...launch.env, PATH: net.home } });
   assert.equal((await wallet.call('wallet_budget')).structuredContent.budget, '20 TUSD');
   await wallet.host.close();
 });
@@ -494,6 +502,11 @@ test('a wrong flag is named', async () => {
     ['journal', 'relative'], ['wait', '0'], ['wait', 'soon'], ['part-size', '999'], ['part-size', '9000001'], ['part-size', 'all'],
   ];
   for (const [flag, value] of wrong) await assert.rejects(readConfig(flags({ [flag]: value })), new RegExp(`^Error: --${flag}\\b`), `--${flag} ${value}`);
+
+  await assert.rejects(readConfig(flags({ api: `web,shop.example/v1,${payee}` })), /--api: .*begin with https:/);
+  await assert.rejects(readConfig(flags({ node: 'localhost:8080' })), /--node: .*begin with https:/);
+  await assert.rejects(readConfig(flags({ 'max-price': '0,05 TUSD' })), /--max-price: .*such as "0\.05 TUSD"$/);
+  await assert.rejects(run(command, ['entry', '--format', 'yaml', ...flags()]), { stderr: /--format: write json or codex/ });
 });
 
 test('without the SDK the package loads, and the command says what to install', async () => {

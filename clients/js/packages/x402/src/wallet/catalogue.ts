@@ -5,12 +5,15 @@ import { specTypeSchemas } from '@modelcontextprotocol/client';
 import type { Tool } from '@modelcontextprotocol/server';
 
 import type { Connection } from './connection.js';
-import { logFault } from './texts.js';
+import { brief, logFault } from './texts.js';
 
 // A list goes into the agent's context, and all lists together must fit into one message to the host.
 const maxListBytes = 128 << 10;
 const maxPages = 8;
 const maxDescription = 2000;
+
+// A seller could otherwise fill the host's log.
+const maxReportedTools = 20;
 
 // How long a seller may take for its list, and how soon one that has failed is asked again, in milliseconds. Some hosts give up after 5 s.
 const listTimeout = 3000;
@@ -69,18 +72,30 @@ export class Catalogue {
   /** Asks the seller for its list. */
   async fetch(): Promise<Tool[]> {
     const tools = new Map<string, Tool>();
+    const leftOut: { name: string; reason: string }[] = [];
     let size = 0;
     let cursor: string | undefined;
     for (let page = 0; page === 0 || (cursor !== undefined && page < maxPages); page++) {
       const list = await this.connection.request({ method: 'tools/list', params: cursor === undefined ? {} : { cursor } }, specTypeSchemas.ListToolsResult);
       cursor = list.nextCursor;
 
-      const shown = list.tools.map((tool) => this.show(tool))
-        .filter((tool) => splitName(tool.name) !== undefined && (size += JSON.stringify(tool).length) <= maxListBytes);
-      shown.forEach((tool) => tools.set(tool.name, tool));
-      if (shown.length < list.tools.length) {
-        logFault(`listing the tools of ${this.seller}`, `${list.tools.length - shown.length} are left out for their names or their size`);
+      for (const listed of list.tools) {
+        const tool = this.show(listed);
+        if (splitName(tool.name) === undefined) {
+          leftOut.push({ name: tool.name, reason: 'models take only names of up to 64 letters, digits, _ and -' });
+        } else if ((size += JSON.stringify(tool).length) > maxListBytes) {
+          leftOut.push({ name: tool.name, reason: `the seller's list has more than ${maxListBytes >> 10} KiB` });
+        } else {
+          tools.set(tool.name, tool);
+        }
       }
+    }
+
+    for (const { name, reason } of leftOut.slice(0, maxReportedTools)) {
+      logFault(`the agent will not get the tool ${brief(name)}`, reason);
+    }
+    if (leftOut.length > maxReportedTools) {
+      logFault(`listing the tools of ${this.seller}`, `${leftOut.length - maxReportedTools} more are left out`);
     }
     return [...tools.values()];
   }

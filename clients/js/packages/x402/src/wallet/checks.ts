@@ -1,4 +1,4 @@
-// Finds what would keep a wallet from buying, before its entry is written. In a host, its owner would see only a tool that is missing or fails.
+// Finds what would keep a wallet from buying, before its configuration is written. In a host, its owner would see only a tool that is missing or fails.
 import { Account, canPay, renewalOf, restOf } from './account.js';
 import { ownersKeyError } from './config.js';
 import type { Config, Listing } from './config.js';
