@@ -12,7 +12,7 @@ updates:
         exclude-patterns: ["github.com/dgraph-io/badger*"]
 
   - package-ecosystem: npm
-    directories: [/, /akash/sdl, /clients/js, /clients/js/test/wallets, /clients/js/test/x402/next, /program/svm, /test/browser, /test/interop/ipfs, /test/interop/openapi, /test/interop/solana, /tools/js]
+    directories: [/, /akash/sdl, /clients/js, /clients/js/test/agent/codex, /clients/js/test/wallets, /clients/js/test/x402/next, /program/svm, /test/browser, /test/interop/ipfs, /test/interop/openapi, /test/interop/solana, /tools/js]
     schedule:
       interval: weekly
     groups:

@@ -48,6 +48,10 @@ agent-long: build js-build clients/js/test/agent/openai/.venv/made ## the agent'
 	WALLET_SDK=oldest node --test --test-reporter=spec clients/js/test/agent-wallet.test.js
 	node --test --test-reporter=spec clients/js/test/agent/long.js
 
+.PHONY: agent-codex
+agent-codex: build js-build clients/js/test/agent/codex/node_modules/.package-lock.json ## the agent's wallet in Codex with a scripted model, in a network namespace that has only a loopback (needs Linux, unshare and ip)
+	unshare --map-root-user --net sh -c 'ip link set lo up && node --test --test-reporter=spec clients/js/test/agent/codex/codex.test.js'
+
 agent-bench: build js-build ## the processor time of the agent's wallet beside 100 and 10,000 purchases (needs Linux)
 	node clients/js/test/agent/cost.js
 
