@@ -130,6 +130,7 @@ func (c *exampleClient) recordPayment(alice, bob *testWallet) {
 	var status wire.IntentStatus
 	c.get("getIntent", "/api/intents/"+id.String(), &status)
 	c.get("followIntent", "/api/intents/"+id.String()+"/events", nil)
+	c.post("getStatuses", "/api/statuses", wire.StatusIDs{IDs: []intent.ID{id, {1}}}, nil)
 	c.get("getHistory", "/api/wallets/"+wallet+"/history?limit=2", nil)
 
 	round := fmt.Sprint("/api/rounds/", status.Accepted.Height)

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"io"
+	"iter"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/outcome"
@@ -14,6 +15,8 @@ type Backend interface {
 	// Submit checks intents and pools the valid ones. It returns the verdicts in the list's order. Pending intents are on disk.
 	Submit(ctx context.Context, list []*intent.Signed) ([]Verdict, error)
 	Intent(ctx context.Context, id intent.ID) (*wire.IntentStatus, error)
+	// Intents yields the same for several ids, in their order. It may end early, but not before the first.
+	Intents(ctx context.Context, ids []intent.ID) iter.Seq2[*wire.IntentStatus, error]
 	// Holders asks the members whether they have an intent. It returns nil while the node asks for too many intents already.
 	Holders(ctx context.Context, id intent.ID) *wire.Holders
 	Proof(ctx context.Context, height uint64, id intent.ID) (*wire.Proof, error)

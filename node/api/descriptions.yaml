@@ -24,6 +24,9 @@ operations:
   followIntent:
     summary: Follow an intent with server-sent events
     description: The stream sends a `status` event (IntentStatus, with members) on connecting and after each change. It ends when the intent is settled or dropped.
+  getStatuses:
+    summary: Get the statuses of many intents
+    description: Each entry is what `GET /api/intents/{id}` returns, but the parts that the intents of a height or slice have in common are sent only once. Every 100 ids, or part of 100, count as one request against the rate limit. The node ends an answer early if it reaches 2 MiB or takes too much work. The answer always has at least one entry, so ask again for the remaining ids.
   getNonce:
     summary: Get the next nonce of a signing key
     parameters:
@@ -203,7 +206,7 @@ operations:
     summary: Confirmations that concern a wallet are void
     description: It needs a window and `webhook.confirmed`. The intents may still be confirmed again, and settle.
 schemas:
-  Acceptance:
+  Acceptance: &acceptance
     batch: &batch The CID of the batch's root block.
     height: The height that accepted the intent.
     proof: The proof that the height accepted the intent.
@@ -515,7 +518,7 @@ schemas:
     signer: The session key that signs, omitted if `from` signs.
     to: The payee, the only allowed buyer, the session key or the first owner.
     v: What the signature covers. 1, the default, is the text; 3 is Solana's off-chain message around it. A standing session has 4 and 5 for these, and an intent with shares or a royalty 6 and 7.
-  IntentStatus:
+  IntentStatus: &intentStatus
     accepted: The height that accepted the intent, revocable until it is settled.
     confirmed: The proof that a quorum has confirmed the intent, until it is settled.
     dropped: Why no height can accept the intent any more.
@@ -549,6 +552,28 @@ schemas:
     owner: The wallet that became the owner.
     price: The price in base units, omitted if the item was issued. Without `id`, the price is unknown.
     time: *time
+  ListedAcceptance:
+    <<: *acceptance
+    proof: The intent's own part of the proof. Add the fields of its height's shared `proof` before you verify or keep it.
+  ListedConfirmation:
+    height: The height that the slice belongs to.
+    id: The intent's id, which is the CID of its signed text.
+    index: The position of the intent in the slice's tree, counted from 0.
+    path: The audit path from the intent to the slice's root (RFC 6962, SHA-256).
+    size: The number of leaves in the slice's tree.
+    slice: The number of the slice within its height, counted from 1.
+    time: When the height is due, in unix seconds. The confirmation counts for `max_wait_ms` longer.
+  ListedProof:
+    height: The height that accepted the intent.
+    id: The intent's id, which is the CID of its signed text.
+    index: The position of the leaf in the tree, counted from 0.
+    leaf: The leaf's data in hex, which is the byte 01 and the digest of the intent's id.
+    path: The audit path (RFC 6962, SHA-256).
+    size: The number of leaves in the tree.
+  ListedStatus:
+    <<: *intentStatus
+    confirmed: The intent's own part of its confirmation. Add the fields of its shared slice before you verify or keep it.
+    settled: Omitted in a list. Take it from the intent's shared height.
   Live:
     status: Always `ok`.
   LogLevel:
@@ -815,6 +840,21 @@ schemas:
     time: &settled When this node saw the height settled, in unix seconds.
     transactions: The signatures of the settlement's transactions, as far as this node knows them.
     unverified: Whether only a peer has named the transactions, and this node has not read them on Solana.
+  SharedHeight:
+    proof: The part of the proof that is the same for all intents of the height.
+    settled: The transactions that settled the height.
+  SharedProof:
+    certificate: The commits of a quorum for the header.
+    epochs: The certificates of all changes of members, oldest first.
+    epochs_omitted: The number of changes that are left out at the start of `epochs`, if the request has `known_epochs`.
+    header: The fields of `header_body`, for reading. A verifier uses `header_body`.
+    header_body: The header in canonical dag-cbor.
+    outcome_root: The root to which the paths lead. It must equal that of the header.
+  SharedSlice:
+    certificate: The commits of a quorum for the slice.
+    epochs: The certificates of all changes of members, oldest first.
+    epochs_omitted: The number of changes that are left out at the start of `epochs`, if the request has `known_epochs`.
+    slice_body: The slice in canonical dag-cbor.
   Shortfall:
     has: The amount available, in base units.
     mint: The mint of both amounts.
@@ -948,6 +988,11 @@ schemas:
     height: The last settled height.
     slot: The latest finalised slot.
     time: The slot's time, in unix seconds, or 0 before the node has read the chain.
+  StatusEntry:
+    height: The index of the intent's shared part in `heights`, counted from 0, if a height has accepted the intent.
+    problem: The problem with which a request for this intent alone would fail, such as a 404 for an unknown intent. The entry then has no status.
+    slice: The index of the intent's shared part in `slices`, counted from 0, if the intent has a confirmation.
+    status: The status, without the shared parts.
   StatusHistory:
     archive: Whether the node keeps all heights and serves them to others.
     bound: The size in bytes above which the oldest heights are deleted, or 0 for no bound.
@@ -956,6 +1001,8 @@ schemas:
     snapshot: The CID of an archive's newest snapshot on IPFS, for `paradox snapshot import`.
     snapshot_height: The height of that snapshot.
     used: The size of the data directory in bytes.
+  StatusIDs:
+    ids: The ids of 1 to 500 intents.
   StatusJoin:
     akash: The command line that deploys a node of this network on Akash.
     node: The command line that runs a node of this network.
@@ -968,6 +1015,10 @@ schemas:
     payer: The fee payer, which the network pays for landing settlements.
     since: When the node first read the fee payer's balance, in unix seconds.
     spent: The lamports spent since then.
+  Statuses:
+    heights: What the accepted intents of each height have in common.
+    slices: What the confirmed intents of each slice have in common.
+    statuses: One entry per id, in the same order. The list can end early.
   Successor:
     hash: The hash of its network file.
     name: The name of the successor network.

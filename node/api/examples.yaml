@@ -931,6 +931,126 @@ getStatus:
           "started": 1799443104,
           "time": 1799443105
         }
+getStatuses:
+    request: |
+        POST /api/statuses
+        Content-Type: application/json
+
+        {
+          "ids": [
+            "bafkreidvnqinl3ln5zh4mab44llxwzeb6es52q3v6whnfllt5fkbvd5ouq",
+            "bafkreiabaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
+          ]
+        }
+    answer: |
+        200 OK
+        Content-Type: application/json
+
+        {
+          "statuses": [
+            {
+              "status": {
+                "id": "bafkreidvnqinl3ln5zh4mab44llxwzeb6es52q3v6whnfllt5fkbvd5ouq",
+                "state": "settled",
+                "intent": {
+                  "v": 1,
+                  "network": "cluster-test CMBeUK7MvwWoi76ngtLyGhhb6er4RNpVSWFNpukkiVUJ",
+                  "kind": "pay",
+                  "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
+                  "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
+                  "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
+                  "amount": "250000",
+                  "fee": "250",
+                  "nonce": "1",
+                  "created": 1799521101,
+                  "expires": 1799521701,
+                  "memo": "order 1042",
+                  "sig": "k3fLuTEUhdNWEihmWVWpBwsf5doaZnB5gqMDcU6js2VFXEvQWYmJh7PDS1p9VMro51ZNeq64E3MHR24KWLkKTpS"
+                },
+                "received": 1799521101,
+                "progress": {
+                  "step": "final",
+                  "height": 1,
+                  "chunks": 2,
+                  "applied": 2
+                },
+                "accepted": {
+                  "height": 1,
+                  "view": 0,
+                  "time": 1799521101,
+                  "batch": "bafyreigxji3uaa6ufwymbecwn7iyvputrqjy2illuolta5mrtaxdcc5fjm",
+                  "proof": {
+                    "id": "bafkreidvnqinl3ln5zh4mab44llxwzeb6es52q3v6whnfllt5fkbvd5ouq",
+                    "height": 1,
+                    "leaf": "01756c10d5ed6dee4fc6003ce2d77b6481f125dd4375f58ed2ad73e9541a8faea4",
+                    "index": 0,
+                    "size": 4,
+                    "path": [
+                      "af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8",
+                      "8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"
+                    ]
+                  }
+                }
+              },
+              "height": 0
+            },
+            {
+              "problem": {
+                "type": "about:blank",
+                "title": "Not Found",
+                "status": 404,
+                "code": "not_found",
+                "detail": "this node has not seen that intent"
+              }
+            }
+          ],
+          "heights": [
+            {
+              "proof": {
+                "outcome_root": "3a960e90b544d7fe1516d2a2227b04f429dc060993e47efa809560e2ca3f4008",
+                "header": {
+                  "network": "CMBeUK7MvwWoi76ngtLyGhhb6er4RNpVSWFNpukkiVUJ",
+                  "epoch": 0,
+                  "height": 1,
+                  "generation": 0,
+                  "time": 1799521101,
+                  "view": 0,
+                  "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
+                  "vrf_output": "ad239adc72a8e1b4cf1ee0eeea241e5d78558e03e2f5cd5b119c4f901a47f538",
+                  "vrf_proof": "030eade487ed53d32391753469d2f310ebe2eb885e1af32c212a886d9df3ed1cc9f3c3d4cd6e7f86aff3200abbc005174294908fa1e50af6c68fee919c10923425615a1c767a16c32b3b5703214b5e2db3",
+                  "previous": "a89c35bbe879e76502dd188213fe1290c156e7acf71d83803c0042a5cd026997",
+                  "batch": "bafyreigxji3uaa6ufwymbecwn7iyvputrqjy2illuolta5mrtaxdcc5fjm",
+                  "count": 1,
+                  "bytes": 437,
+                  "outcome_root": "3a960e90b544d7fe1516d2a2227b04f429dc060993e47efa809560e2ca3f4008",
+                  "state_digest": "39f32d0dc699edb44dfa9f0dc004779f0cbb577d9199d6ffd31398f291fee47a",
+                  "cut_number": "7",
+                  "cut_hash": "1bc28023e628218d7637dcd589692e3960e5da911ae0a925a9e8eb5cbc9037a0",
+                  "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
+                  "digest": "8658031dae7f054059d58b674ff58262aded2127974f52e0e31bb4ded9738f1a"
+                },
+                "header_body": "b36176016474696d651a6b42834d647669657700656261746368d82a58250001711220d74a374003d42db0c090566fd18abe938c138d216ba397307591982e310ba54b6562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b5820a89c35bbe879e76502dd188213fe1290c156e7acf71d83803c0042a5cd026997686375745f6861736858201bc28023e628218d7637dcd589692e3960e5da911ae0a925a9e8eb5cbc9037a06870726576696f75735820a89c35bbe879e76502dd188213fe1290c156e7acf71d83803c0042a5cd026997697672665f70726f6f665851030eade487ed53d32391753469d2f310ebe2eb885e1af32c212a886d9df3ed1cc9f3c3d4cd6e7f86aff3200abbc005174294908fa1e50af6c68fee919c10923425615a1c767a16c32b3b5703214b5e2db36a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f75747075745820ad239adc72a8e1b4cf1ee0eeea241e5d78558e03e2f5cd5b119c4f901a47f5386c6f7574636f6d655f726f6f7458203a960e90b544d7fe1516d2a2227b04f429dc060993e47efa809560e2ca3f40086c73746174655f646967657374582039f32d0dc699edb44dfa9f0dc004779f0cbb577d9199d6ffd31398f291fee47a6f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
+                "certificate": {
+                  "view": 0,
+                  "signatures": [
+                    {
+                      "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
+                      "sig": "5tVXxerTpZ5jwXWPCQCPeXw1jo1xsEVFskTfQ1rZYFtMnKtHZJeeWCMzKs2gQo7HQ9tSykLC7MQYFqf7ShLoyD74"
+                    }
+                  ]
+                }
+              },
+              "settled": {
+                "transactions": [
+                  "4V3SXq93eKuhHm9aRKwDK5aogRyZi2uPAazmXgHcPbZhLZPtSWtmqXt8sugwTsu8fHcQ5tB1SBQf7eACJ9CadP9M"
+                ],
+                "slot": 158,
+                "time": 1799521101
+              }
+            }
+          ],
+          "slices": []
+        }
 getVaultItems:
     request: |
         GET /api/vault/wallets/57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr/items

@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"flag"
 	"io"
+	"iter"
 	"net/http/httptest"
 	"sync"
 	"testing"
@@ -150,6 +151,20 @@ func (f *fake) Intent(context.Context, intent.ID) (*wire.IntentStatus, error) {
 		Accepted: &wire.Acceptance{Height: 7, View: 1, Time: testTime + 2, Batch: "bafyreibatch", Proof: sampleProof(f.t)},
 		Settled: &wire.Transactions{Transactions: []string{"5sig"}, Slot: 99,
 			Time: testTime}, Progress: &wire.Progress{Step: wire.StepFinal, Height: 7, Chunks: 1, Applied: 1}})
+}
+
+func (f *fake) Intents(ctx context.Context, ids []intent.ID) iter.Seq2[*wire.IntentStatus, error] {
+	return eachStatus(ids, func(id intent.ID) (*wire.IntentStatus, error) { return f.Intent(ctx, id) })
+}
+
+func eachStatus(ids []intent.ID, of func(intent.ID) (*wire.IntentStatus, error)) iter.Seq2[*wire.IntentStatus, error] {
+	return func(yield func(*wire.IntentStatus, error) bool) {
+		for _, id := range ids {
+			if !yield(of(id)) {
+				return
+			}
+		}
+	}
 }
 
 func (f *fake) Holders(context.Context, intent.ID) *wire.Holders {

@@ -14,7 +14,7 @@ import (
 
 // known returns the status of a pooled or recorded intent. It reads the pool before the records,
 // because an intent is recorded before it leaves the pool.
-func (rd *Reader) known(ctx context.Context, id intent.ID) (*wire.IntentStatus, error) {
+func (rd *Reader) known(ctx context.Context, id intent.ID, recorded *recordedIntents) (*wire.IntentStatus, error) {
 	if e, ok := rd.Pool.Get(id); ok {
 		return rd.pooled(e)
 	}
@@ -26,7 +26,7 @@ func (rd *Reader) known(ctx context.Context, id intent.ID) (*wire.IntentStatus, 
 		return nil, rd.notKept()
 	}
 	out := &wire.IntentStatus{ID: id, State: s.State, Received: s.Received / 1000}
-	signed, err := rd.recorded().read(ctx, &s)
+	signed, err := recorded.read(ctx, &s)
 	if err != nil && !errors.Is(err, storage.ErrNotFound) {
 		return nil, fmt.Errorf("the bytes of %s: %w", id, err)
 	}

@@ -16,7 +16,12 @@ import (
 // Intent returns the status of an intent, with its confirmation until it is settled, and with the
 // latest one that has become void.
 func (rd *Reader) Intent(ctx context.Context, id intent.ID) (*wire.IntentStatus, error) {
-	status, err := rd.confirmed(ctx, id)
+	return rd.status(ctx, id, rd.recorded())
+}
+
+// status is [Reader.Intent] for a request that may have read the intent's bundle already.
+func (rd *Reader) status(ctx context.Context, id intent.ID, recorded *recordedIntents) (*wire.IntentStatus, error) {
+	status, err := rd.confirmed(ctx, id, recorded)
 	if rd.File.Params.Slice == 0 {
 		return status, err
 	}
@@ -24,11 +29,11 @@ func (rd *Reader) Intent(ctx context.Context, id intent.ID) (*wire.IntentStatus,
 }
 
 // confirmed returns the status of an intent with its current confirmation.
-func (rd *Reader) confirmed(ctx context.Context, id intent.ID) (*wire.IntentStatus, error) {
+func (rd *Reader) confirmed(ctx context.Context, id intent.ID, recorded *recordedIntents) (*wire.IntentStatus, error) {
 	// A confirmed intent can be missing from the pool. It is recorded before it leaves the union, so
 	// the union is read first. It is read again because the intent may be confirmed meanwhile.
 	u := rd.unionWith(id)
-	out, err := rd.known(ctx, id)
+	out, err := rd.known(ctx, id, recorded)
 	if u == nil {
 		u = rd.unionWith(id)
 	}

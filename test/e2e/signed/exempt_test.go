@@ -34,6 +34,7 @@ var exempt = map[string]string{
 	`wire\.SignedCatalogue`:                        hints,
 	`wire\.(Round|CertifiedSlice|Vote)`:            hints,
 	`(clients/go|wire)\.(Acceptance|Evidence)`:     carries,
+	`wire\.(Listed|Shared)\w+`:                     "a client joins these parts into a status, whose proofs are walked",
 	`node/history/archive\.encodedRoot`:            carries,
 	`node/gossip\.(SyncResponse|wireEvent)`:        carries,
 	`node/committee/membership\.wireApprovals`:     carries,
