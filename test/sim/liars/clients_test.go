@@ -34,6 +34,8 @@ type call struct {
 
 	// Shares has the parts of a payment's other payees.
 	Shares map[string]string `json:"shares,omitempty"`
+	// Crowd has pending intents for which the program waits in the background, from before its wish until it ends.
+	Crowd []string `json:"crowd,omitempty"`
 }
 
 // An outcome is what the program learns from a call.
@@ -169,6 +171,8 @@ func (s *story) callGo(c call) outcome {
 
 	ctx, cancel := context.WithTimeout(s.t.Context(), time.Duration(c.Seconds)*time.Second)
 	defer cancel()
+
+	defer s.waitForCrowd(ctx, node, c.Crowd)()
 
 	if c.Wish == "lot" {
 		return s.closeWithGo(ctx, node, c)

@@ -62,7 +62,7 @@ func (s *story) front(m *member) http.Handler {
 		}
 
 		if s.liar.member.Load() == m {
-			s.liar.serve(w, r, submitted)
+			s.liar.serve(w, r, body, submitted)
 		} else {
 			honest.ServeHTTP(w, r)
 		}

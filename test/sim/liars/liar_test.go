@@ -89,7 +89,7 @@ func (l *liar) submit(list ...*intent.Signed) {
 	}
 }
 
-func (l *liar) serve(w http.ResponseWriter, r *http.Request, submitted []*intent.Signed) {
+func (l *liar) serve(w http.ResponseWriter, r *http.Request, body []byte, submitted []*intent.Signed) {
 	if l.lies.submits == "at once" {
 		l.submit(submitted...)
 	}
@@ -105,7 +105,7 @@ func (l *liar) serve(w http.ResponseWriter, r *http.Request, submitted []*intent
 	query := r.URL.Query()
 	query.Del("wait")
 
-	a := l.makeUp(path, query, submitted)
+	a := l.makeUp(path, query, body, submitted)
 	text, _ := json.Marshal(a.body) // It consists of JSON's own types.
 
 	switch {
@@ -121,7 +121,7 @@ func (l *liar) serve(w http.ResponseWriter, r *http.Request, submitted []*intent
 	}
 }
 
-func (l *liar) makeUp(path string, query url.Values, submitted []*intent.Signed) (a answer) {
+func (l *liar) makeUp(path string, query url.Values, body []byte, submitted []*intent.Signed) (a answer) {
 	l.speaking.Lock()
 	defer l.speaking.Unlock()
 
@@ -136,6 +136,8 @@ func (l *liar) makeUp(path string, query url.Values, submitted []*intent.Signed)
 		a = l.results(submitted)
 	case isStatus:
 		a = l.status(id)
+	case path == "/api/statuses":
+		a = l.statuses(body)
 	case path == "/api/user/nonce":
 		a = l.nonce(l.ask(target))
 	case strings.HasSuffix(path, "/history") && l.letsFirstPaymentPass && l.submissions == 0:

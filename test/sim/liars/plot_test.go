@@ -24,6 +24,8 @@ type plot struct {
 	hasShare bool
 	// missesAnswer means that the user repeats a new price although its first call has succeeded.
 	missesAnswer bool
+	// isCrowded means that the program also waits for other payments, so that its client asks for statuses in lists.
+	isCrowded bool
 
 	lies lies
 }
@@ -32,6 +34,7 @@ type plot struct {
 type lies struct {
 	results []string // results has one for each submission. The last one repeats.
 	status  string
+	list    string // list is what it does to a list of statuses, whose entries have the lie of status.
 	nonce   string
 	history string
 	slander string // slander is what it says against the best bid on a lot.
@@ -84,6 +87,9 @@ func drawPlot(seed uint64, client string) plot {
 		p.sellsEarly = false
 		p.lies.slander = pick(r, "no funds", "no funds", "withdrawn", "uncovered", "sold")
 	}
+
+	p.isCrowded = oneIn(r, 2) && client != "cli"
+	p.lies.list = pick(r, listLies()...)
 
 	return p
 }

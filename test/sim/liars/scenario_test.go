@@ -218,6 +218,10 @@ func (s *story) firstCall() call {
 		os.Mkdir(filepath.Join(c.Home, "peers.json"), 0o700), // A command then learns no way around the fronts.
 	))
 
+	if s.isCrowded {
+		c.Crowd = s.crowd
+	}
+
 	if s.hasShare {
 		c.Shares = map[string]string{s.file.FeeOwner.String(): "10%"}
 	}

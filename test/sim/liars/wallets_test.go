@@ -61,6 +61,7 @@ func (w *world) newWallets(t *testing.T, plots []plot) []*wallet {
 
 	w.payOut(t, sheet)
 	w.settlePasts(t, wallets)
+	w.gatherCrowd(t, wallets[len(plots)])
 
 	return wallets
 }

@@ -43,6 +43,9 @@ type world struct {
 	// bank funds the wallets, is their payee, and buys their asks.
 	bank      ed25519.PrivateKey
 	bankNonce atomic.Uint64 // bankNonce is the last one taken.
+
+	// crowd has the ids of payments that stay pending.
+	crowd []string
 }
 
 type member struct {
