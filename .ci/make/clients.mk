@@ -102,7 +102,7 @@ postgres-deps: build js-build clients/python/.venv/made clients/js/test/postgres
 
 postgres-quick: postgres-deps ## the stores in Debian's PostgreSQL, behind PgBouncer: workers that freeze, errors, x402 and workerd
 	.ci/postgres node --test --test-reporter=spec --test-concurrency=2 clients/js/test/postgres/*.test.js
-	PYTHONPATH=clients/python:clients/python/tests .ci/postgres clients/python/.venv/bin/python -B -m unittest test_new_outbox test_paid_once test_repeats postgres_marks test_fees test_budgets test_subscriptions test_shares
+	PYTHONPATH=clients/python:clients/python/tests .ci/postgres clients/python/.venv/bin/python -B -m unittest test_new_outbox test_paid_once test_repeats postgres_marks test_fees test_budgets test_subscriptions test_shares test_crowds.OnPostgres
 
 postgres: postgres-quick ## make postgres-quick, and the payment scenarios and a node that lies on those stores
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=js,python .ci/postgres $(SCENARIOS)

@@ -3,6 +3,7 @@
 python liar_driver.py CALL
 """
 
+import contextlib
 import json
 import os
 import sys
@@ -19,6 +20,7 @@ key = paradox.Keypair.read(f"{call['home']}/wallet.json")
 network = paradox.read_network(f"{call['home']}/network.json")
 client = paradox.Client(call["nodes"][0], network, timeout=10, outbox=open_outbox(f"{call['home']}/outbox"))
 ending = threading.Lock()
+seats = contextlib.ExitStack()
 
 
 def end(how: str, text: object = "", sent: str = "") -> None:
@@ -42,7 +44,18 @@ def submit(wish: dict[str, object]) -> None:
     wait(client.submit(client.sign(key, {"from": key.address, **wish}))[0])
 
 
+def join_crowd(ids: list[str]) -> None:
+    """Makes the client as busy as with waits for other intents, whose lookups always meet the story's own."""
+    for _ in ids:
+        seats.enter_context(client._crowd.get().seat())
+
+    statuses = client._shared.get().statuses
+    fetch_list = statuses._fetch_list
+    statuses._fetch_list = lambda own, ask: fetch_list([*ids[:1], *own, *ids[1:]], ask)
+
+
 def main() -> None:
+    join_crowd(call.get("crowd", []))
     if call["wish"] in ("refund", "reprice"):  # These take no time limit, so the user kills the program.
         killer = threading.Timer(call["seconds"] + 1, end, ["failed", "killed"])
         killer.daemon = True

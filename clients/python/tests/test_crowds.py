@@ -3,6 +3,7 @@
 import collections
 import contextlib
 import hashlib
+import importlib
 import json
 import math
 import random
@@ -14,6 +15,7 @@ import unittest
 import urllib.parse
 from collections.abc import Callable, Iterable
 from concurrent.futures import Future, ThreadPoolExecutor
+from time import sleep
 from typing import Any
 from unittest import mock
 
@@ -24,6 +26,8 @@ from paradox import Client, IntentError, NodeError, Outbox, ParadoxError, ProofE
 from paradox import encoding as enc
 from paradox._crowd import Crowd, Seat
 from paradox._statuses import _expand
+from paradox.postgres import PostgresOutbox
+from stores import POOLER
 
 type Json = dict[str, Any]
 
@@ -72,11 +76,10 @@ class Backend(Client):
                 return {"floor": "0", "next": str(len(self.taken) + 1)}
             case ["intents"]:
                 self.asked["submission"] += 1
-                given = {
-                    self._id(intent.from_json(FILE.network, json.dumps(i))): i for i in json.loads(body)["intents"]
-                }
-                self.taken |= given
-                return {"results": list(map(self.admit, given))}
+                given = json.loads(body)["intents"]
+                ids = [self._id(intent.from_json(FILE.network, json.dumps(i))) for i in given]
+                self.taken |= zip(ids, given, strict=True)
+                return {"results": list(map(self.admit, ids))}
             case ["intents", id]:
                 self.asked["status"] += 1
                 return self.shown(id, self.shared)
@@ -132,13 +135,13 @@ class WithABackend(unittest.TestCase):
     def park(self, call: Callable[[Any], Any], items: list[Any]) -> list[Future[Any]]:
         """Starts waits, and returns once each has made its first request."""
         self.crowd_in(5)
-        slept, all_slept, sleep = set(), threading.Event(), self.crowd.sleep
+        slept, all_slept, pause = set(), threading.Event(), self.crowd.sleep
 
         def note(seat: Seat, name: Any, end: float, interval: float = 0) -> None:
             slept.add(seat)
             if len(slept) == len(items):
                 all_slept.set()
-            sleep(seat, name, end, 0.05)
+            pause(seat, name, end, 0.05)
 
         self.enterContext(mock.patch.object(self.crowd, "sleep", note))
         calls = [self.pool.submit(call, item) for item in items]
@@ -323,6 +326,24 @@ class Payments(WithABackend):
         self.send(0)
         with mock.patch("threading.Event.wait", lambda event, _: self.assertTrue(event.is_set(), "want no pause")):
             self.send(1)
+
+
+@unittest.skipUnless(POOLER, "needs .ci/postgres")
+class OnPostgres(WithABackend):
+    def test_threads_pay_each_reference_once_and_keep_its_receipt(self) -> None:
+        pool = self.enterContext(importlib.import_module("psycopg_pool").ConnectionPool(POOLER))
+        self.client = Backend(PostgresOutbox(pool, name=self.path))
+        self.crowd = self.client._crowd.get()
+        self.crowd_in(32)
+        self.enterContext(mock.patch("time.sleep", sleep))  # Workers that overtake each other need their pauses.
+
+        ids = list(self.pool.map(self.send, [*range(8), *range(8)]))
+        self.assertEqual(ids[:8], ids[8:])
+        self.assertEqual(len({signed["nonce"] for signed in self.client.taken.values()}), 8)
+
+        self.client.settle(ids[:8])
+        self.assertEqual({status.state for status in self.pool.map(self.client.wait, ids[:8])}, {"settled"})
+        self.assertTrue(all(map(self.client.outbox._kept_receipt, ids)))
 
 
 class Limits(unittest.TestCase):
