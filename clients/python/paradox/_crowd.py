@@ -10,7 +10,7 @@ from collections.abc import Hashable, Iterator
 POLL = 0.5
 # So many waits poll for themselves. They take a sixth of the requests of a public address.
 _FEW = 4
-# From so many waits on, new payments also share their requests and commits, which delays each a little.
+# From so many open waits and payments on, new payments also share their requests and commits, which delays each a little.
 _MANY = 32
 # The seconds for which a client shares all that it can, once its node has refused a request as one too many.
 _THRIFT_TIME = 60
@@ -88,7 +88,7 @@ class Crowd:
 
     @contextlib.contextmanager
     def seat(self) -> Iterator[Seat]:
-        """Counts a wait for as long as it runs."""
+        """Counts a wait, or a call that pays, for as long as it runs."""
         seat = Seat(self._lock)
         try:
             self._seats.add(seat)

@@ -1,5 +1,6 @@
 """Lets the threads of a busy client share one request, or one commit of the outbox."""
 
+import contextlib
 import copy
 import math
 import threading
@@ -25,7 +26,9 @@ class Gathering[Item, Result]:
 
     A group does not wait once the threads of the previous group are back, so a loop of calls keeps its speed."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, is_serial: bool = False) -> None:
+        """With `is_serial`, a group stays open until the previous one is done. So slow work makes larger groups."""
+        self._turn = threading.Lock() if is_serial else contextlib.nullcontext()
         self._lock = threading.Lock()
         self._open: _Group[Item, Result] | None = None
         self._previous: set[int] = set()  # the threads of the previous group
@@ -39,8 +42,10 @@ class Gathering[Item, Result]:
             index = len(group.items)
             group.items.append(item)
             group.threads.add(threading.get_ident())
-            if len(group.items) == _MAX_ITEMS or self._previous <= group.threads:
+            if len(group.items) == _MAX_ITEMS:
                 self._close(group)
+            elif self._previous <= group.threads:
+                group.is_complete.set()
 
         if index == 0:
             return self._lead(group, perform, interval)[0]
@@ -52,13 +57,14 @@ class Gathering[Item, Result]:
         self, group: _Group[Item, Result], perform: Callable[[list[Item]], list[Result]], interval: float
     ) -> list[Result]:
         try:
-            try:
-                group.is_complete.wait(max(0, self._closed + interval - time.monotonic()))
-            finally:
+            group.is_complete.wait(max(0, self._closed + interval - time.monotonic()))
+            with self._turn:
                 with self._lock:
                     self._close(group)
-            results = perform(group.items)
+                results = perform(group.items)
         except BaseException as error:
+            with self._lock:
+                self._close(group)
             interrupted = InterruptedError("the thread that did the work of this call was interrupted")
             group.results.set_exception(error if isinstance(error, Exception) else interrupted)
             raise

@@ -28,7 +28,7 @@ type _Submission = tuple[Intent, str | None]  # a payment, and the name of its w
 class _Shared:
     statuses: Statuses = field(default_factory=Statuses)
     submissions: Gathering[_Submission, dict[str, Any]] = field(default_factory=Gathering)
-    commits: Gathering[Callable[[], Any], Future[Any]] = field(default_factory=Gathering)
+    commits: Gathering[Callable[[], Any], Future[Any]] = field(default_factory=lambda: Gathering(is_serial=True))
     nonces: dict[tuple[str, str], Future[Nonces | None]] = field(default_factory=dict)  # by wallet and key
     nonces_until: float = 0
 

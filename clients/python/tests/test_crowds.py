@@ -25,6 +25,7 @@ from lives.seeds import seeds
 from paradox import Client, IntentError, NodeError, Outbox, ParadoxError, ProofError, UncertainError, intent, receipt
 from paradox import encoding as enc
 from paradox._crowd import Crowd, Seat
+from paradox._gathering import Gathering
 from paradox._statuses import _expand
 from paradox.postgres import PostgresOutbox
 from stores import POOLER
@@ -321,6 +322,26 @@ class Payments(WithABackend):
 
         outbox._commit_together([lambda: outbox._add_note("first", "a"), fail])
         self.assertEqual([outbox._note("first"), outbox._note("second")], ["a", None])
+
+    def test_a_slow_commit_makes_the_next_group_larger(self) -> None:
+        gathering, groups, is_done = Gathering[int, int](is_serial=True), [], threading.Event()
+        has_begun = threading.Event()
+
+        def commit(items: list[int]) -> list[int]:
+            groups.append(len(items))
+            has_begun.set()
+            is_done.wait(PATIENCE)
+            return items
+
+        calls = [self.pool.submit(gathering.run, 0, commit, 0)]
+        has_begun.wait(PATIENCE)
+        with mock.patch("paradox._gathering._MAX_ITEMS", 7):
+            close, is_full = gathering._close, threading.Event()
+            with mock.patch.object(gathering, "_close", lambda group: (close(group), is_full.set())):
+                calls += [self.pool.submit(gathering.run, k, commit, 0) for k in range(1, 8)]
+                is_full.wait(PATIENCE)
+        is_done.set()
+        self.assertEqual(([call.result() for call in calls], groups), (list(range(8)), [1, 7]))
 
     def test_a_loop_of_payments_waits_for_no_company(self) -> None:
         self.send(0)
