@@ -8,7 +8,7 @@ import { PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED } from '
 
 import { openStore } from './driver-store.js';
 
-const { wish, home, nodes, to, amount, shares, reference, id, lot, bids, renew, seconds } = JSON.parse(process.argv[2]);
+const { wish, home, nodes, to, amount, shares, reference, id, lot, bids, renew, seconds, crowd = [] } = JSON.parse(process.argv[2]);
 const network = await readNetworkFile(join(home, 'network.json'));
 const signer = await readKeypairFile(join(home, 'wallet.json'));
 const gossip = nodes ? undefined : await connectPeers();
@@ -19,6 +19,10 @@ const limit = new AbortController();
 const timer = setTimeout(() => limit.abort(), seconds * 1000);
 const { signal } = limit;
 const payment = { signer, to, mint: 'TUSD', amount, shares, reference, ...(renew && { renew }) };
+
+// These waits make the client ask for statuses in lists.
+const ended = new AbortController();
+crowd.forEach((other) => client.waitFor(other, 'settled', { signal: ended.signal }).catch(() => {}));
 
 async function connectPeers () {
   const { connectGossip } = await import('@phantom-paradox/gossip/node');
@@ -70,4 +74,5 @@ async function call () {
 
 console.log(JSON.stringify(await call().catch((error) => ({ end: 'failed', text: String(error) }))));
 clearTimeout(timer);
+ended.abort();
 await gossip?.close();

@@ -5619,6 +5619,13 @@ function acceptedLeaf(id) {
   return concatBytes(Uint8Array.of(1), idDigest(id));
 }
 function proofFault(proof, root) {
+  const hash = rootOf(proof);
+  if (typeof hash === "string") {
+    return hash;
+  }
+  return compareBytes(hash, root) === 0 ? void 0 : `it leads to ${encodeHex(hash)}, not ${encodeHex(root)}`;
+}
+function rootOf(proof) {
   if (proof.index < 0 || proof.index >= proof.size) {
     return `leaf ${proof.index} of ${proof.size}`;
   }
@@ -5634,10 +5641,7 @@ function proofFault(proof, root) {
     }
     hash = at % 2 === 1 ? nodeHash(sibling, hash) : nodeHash(hash, sibling);
   }
-  if (used < proof.path.length) {
-    return "the path is too long";
-  }
-  return compareBytes(hash, root) === 0 ? void 0 : `it leads to ${encodeHex(hash)}, not ${encodeHex(root)}`;
+  return used < proof.path.length ? "the path is too long" : hash;
 }
 function verifyReceipt(file, receipt, { least, epochVerifier, hash } = {}) {
   const { header: header2 } = verifyDecision(file, receipt.epochs, receipt.certificate, epochVerifier?.(receipt.epochs), hash);
@@ -5700,17 +5704,28 @@ function parseCertificate(holder, body) {
 function parseReceipt(value) {
   return parseProof(value, "header_body", headerCopies);
 }
-function parseProof(value, body, copiesOf) {
-  const r = object(value, "receipt");
+function parseOwnPart(r, hasLeaf) {
   const id = parseIntentId(text2(r["id"], "id"));
   const proof = {
-    id,
-    proof: {
-      leaf: body === "slice_body" ? acceptedLeaf(id) : hex2(r["leaf"], "leaf", longestLeaf),
-      index: whole(r["index"], "index"),
-      size: whole(r["size"], "size"),
-      path: list(r["path"], "path", longestPath).map((p) => decodeHex(text2(p, "path"), 32))
-    },
+    leaf: hasLeaf ? hex2(r["leaf"], "leaf", longestLeaf) : acceptedLeaf(id),
+    index: whole(r["index"], "index"),
+    size: whole(r["size"], "size"),
+    path: list(r["path"], "path", longestPath).map((p) => decodeHex(text2(p, "path"), 32))
+  };
+  return { id, proof };
+}
+function createSiblingReader(known, kind) {
+  const root = rootOf(known.proof);
+  return (value) => {
+    const { id, proof } = parseOwnPart(object(value, "receipt"), kind === "receipt");
+    const holds2 = typeof root !== "string" && compareBytes(proof.leaf, acceptedLeaf(id)) === 0 && proofFault(proof, root) === void 0;
+    return holds2 ? { ...known, id, proof } : void 0;
+  };
+}
+function parseProof(value, body, copiesOf) {
+  const r = object(value, "receipt");
+  const proof = {
+    ...parseOwnPart(r, body === "header_body"),
     certificate: parseCertificate(r, body),
     epochs: parseEpochs(r["epochs"] ?? [])
   };
@@ -5723,7 +5738,7 @@ function parseProof(value, body, copiesOf) {
   const { differing } = compareCopies(r, signed);
   if (differing.length > 0) {
     const detail = `it has been altered: what was signed differs from ${fieldPhrase(differing)}`;
-    throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id, detail });
+    throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id: proof.id, detail });
   }
   return proof;
 }
@@ -5968,9 +5983,131 @@ var secretName = () => random(nameLength);
 var plainName = (reference) => reference && digestOf2(reference).slice(0, nameLength);
 var nameOf2 = ({ name, reference }) => name ?? plainName(reference);
 
+// packages/client/dist/exchange.js
+var behindHeader = "paradox-behind";
+function problem(node, response, value) {
+  const p = typeof value === "object" && value !== null ? value : {};
+  const text3 = (name) => typeof p[name] === "string" ? p[name] : "";
+  const retryAfter = Number(response.retryAfter ?? 0);
+  return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_PROBLEM, {
+    node,
+    status: response.status,
+    code: text3("code"),
+    ...text3("reason") && { reason: text3("reason") },
+    field: text3("field"),
+    detail: text3("detail") || text3("title"),
+    remedy: text3("remedy"),
+    retryAfter: Number.isFinite(retryAfter) ? retryAfter : 0
+  });
+}
+
+// packages/client/dist/behind.js
+function behindError(node) {
+  const detail = "the node lacks the latest settled heights, so newer payments may be missing.";
+  return problem(node, { status: 503, retryAfter: null }, { code: "not_ready", detail, remedy: "Wait, or ask another node." });
+}
+async function fresher(nodes, page, question, passed) {
+  const unmarked = (other) => {
+    if (other.isBehind) {
+      passed.add(other.node);
+      throw behindError(other.node);
+    }
+    return other;
+  };
+  const fresh = page.isBehind && !question.only ? await nodes.secondOpinion({ ...question, first: page.node }, unmarked) : void 0;
+  if (fresh?.has("first")) {
+    passed.add(page.node);
+  } else if (fresh !== void 0) {
+    nodes.failed(page.node, behindError(page.node));
+  }
+  return fresh ?? page;
+}
+var lagQuestion = { path: "/api/status", accept: [403, 404] };
+var lagsAt = (time) => (a) => {
+  const reached = a.has("chain") ? a.object("chain").raw("time") : void 0;
+  return typeof reached === "number" && reached > 0 && reached < time;
+};
+function askLags(nodes, time, signal) {
+  return nodes.askAll({ ...lagQuestion, signal }, lagsAt(time));
+}
+
+// packages/client/dist/incomplete.js
+function readIncomplete(a) {
+  const archives = a.texts("archives").filter((url) => /^https?:\/\/[!-~]+$/.test(url)).slice(0, 8);
+  const missing = a.objects("missing").map((gap) => ({ first: gap.number("first"), last: gap.number("last") }));
+  return { ...a.has("first") && { first: a.number("first") }, ...missing.length > 0 && { missing }, ...archives.length > 0 && { archives } };
+}
+function incompleteError(node, { first = 0, archives = [] }, doubt2) {
+  const where = archives.length > 0 ? ` Peers that claim to be archives (unverified): ${archives.slice(0, 3).join(" ")}` : "";
+  return new ParadoxError(PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, { node, first, archives, detail: doubt2 + where });
+}
+
+// packages/client/dist/pages.js
+var mostPages = 50;
+function historyPages(nodes, wallet2, filter, signal, reading3) {
+  const query = new URLSearchParams([...filter, ["v", `${newestIntentVersion}`]]);
+  return pages(nodes, `/api/wallets/${wallet2}/history`, query, signal, reading3);
+}
+async function* pages(nodes, path2, query, signal, { most = mostPages, first = "", only = "", passed } = {}) {
+  query.set("limit", "200");
+  for (let k = 0; k < most; k++) {
+    const question = { path: `${path2}?${query}`, first, only, signal };
+    const told = await nodes.ask(question, (a) => a);
+    const page = passed ? await fresher(nodes, told, question, passed) : told;
+    yield page;
+    const next = page.textOr("next", "");
+    if (next === "") {
+      return;
+    }
+    query.set("after", next);
+  }
+}
+
+// packages/client/dist/recent.js
+var usualCapacity = 4096;
+var Recent = class extends Map {
+  capacity;
+  constructor(capacity = usualCapacity) {
+    super();
+    this.capacity = capacity;
+  }
+  set(key, value) {
+    super.set(key, value);
+    if (this.size > this.capacity) {
+      this.delete(this.keys().next().value);
+    }
+    return this;
+  }
+};
+
+// packages/client/dist/certificates.js
+var maxCertificates = 64;
+var maxSharedLength = 64 << 10;
+var Certificates = class {
+  kind;
+  known = new Recent(maxCertificates);
+  constructor(kind) {
+    this.kind = kind;
+  }
+  /** Verifies a proof's JSON. If all but its intent's own part equals that of a verified one, it checks only that part. */
+  verify(value, inFull) {
+    const shared = JSON.stringify({ ...value, id: 0, leaf: 0, index: 0, path: 0 });
+    const known = this.known.get(shared);
+    const proof = known?.read(value);
+    if (known !== void 0 && proof !== void 0) {
+      return { proof, body: known.body };
+    }
+    const verified3 = inFull();
+    if (shared.length <= maxSharedLength) {
+      this.known.set(shared, { read: createSiblingReader(verified3.proof, this.kind), body: verified3.body });
+    }
+    return verified3;
+  }
+};
+
 // packages/client/dist/committees.js
 var createdAhead = 30n;
-var hasProofs = /^\/api\/(intents[/?]|rounds\/\d+\/proof\/)/;
+var hasProofs = /^\/api\/(intents[/?]|statuses|rounds\/\d+\/proof\/)/;
 var copy = (c) => ({ ...c, body: c.body.slice(), signatures: c.signatures.map((s) => ({ ...s })) });
 function detached(whole2) {
   const proof = { ...whole2.proof, leaf: whole2.proof.leaf.slice(), path: whole2.proof.path.map((hash) => hash.slice()) };
@@ -5983,8 +6120,8 @@ var Committees = class {
   /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
   fork;
   verifier;
-  /** The latest receipt that has verified, with its JSON. A stream shows it when the intent is accepted, and again when it has settled. */
-  lastReceipt;
+  receipts = new Certificates("receipt");
+  confirmations = new Certificates("confirmation");
   constructor(settings) {
     this.settings = settings;
     this.verifier = createEpochVerifier(settings.file, settings.verify, settings.network.hash);
@@ -6079,43 +6216,45 @@ var Committees = class {
   }
 };
 
-// packages/client/dist/exchange.js
-var behindHeader = "paradox-behind";
-
-// packages/client/dist/fetching.js
-var longestAnswer = 16 << 20;
-async function fetchFresh(host, url, init) {
-  const options = { ...init, redirect: "manual", next: { revalidate: 0 } };
-  const response = await host.fetch(url, options);
-  if (response.type === "opaqueredirect" || [301, 302, 303, 307, 308].includes(response.status)) {
-    await streamOf(response)?.cancel();
-    throw new TypeError("it redirects");
+// packages/client/dist/confirmed.js
+function readVoid(a) {
+  if (!a.has("voided")) {
+    return {};
   }
-  return response;
+  const v = a.object("voided");
+  return { void: { height: v.number("height"), generation: v.number("generation"), cause: v.text("cause") }, voided: true };
 }
-var streamOf = ({ body }) => typeof body?.getReader === "function" ? body : void 0;
-async function readText2(node, path2, response) {
-  const stream = streamOf(response);
-  const text3 = await (stream === void 0 ? response.text() : readStream(stream));
-  if (text3 === void 0 || text3.length > longestAnswer) {
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail: `it is longer than ${longestAnswer} bytes` });
+async function readConfirmed(settings, nodes, a, id, signal) {
+  if (!a.has("confirmed")) {
+    return {};
   }
-  return text3;
-}
-async function readStream(stream) {
-  const decoder2 = new TextDecoder();
-  const reader = stream.getReader();
-  let text3 = "";
-  let size = 0;
-  for (let part = await reader.read(); !part.done; part = await reader.read()) {
-    size += part.value.length;
-    if (size > longestAnswer) {
-      await reader.cancel();
-      return void 0;
+  const committees = await nodes.committees(signal);
+  const now = settings.clock.now() / 1e3;
+  let confirmation2;
+  try {
+    const value = a.raw("confirmed");
+    const { proof, body: slice } = committees.confirmations.verify(value, () => {
+      confirmation2 = committees.complete(value, parseConfirmation);
+      const options = { least: settings.least, verify: settings.verify, hash: settings.network.hash, epochVerifier: committees.verifier };
+      return { proof: confirmation2, body: verifyConfirmation(settings.file, confirmation2, options) };
+    });
+    confirmation2 = proof;
+    if (confirmation2.id !== id) {
+      throw new Error(`its proof is that of ${confirmation2.id}`);
     }
-    text3 += decoder2.decode(part.value, { stream: true });
+    if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {
+      settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
+      return {};
+    }
+    const counts = committees.admitConfirmation(confirmation2.epochs, slice.height) && now < Number(slice.until);
+    return counts ? { confirmed: { ...slice, confirmation: detached(confirmation2) } } : {};
+  } catch (cause) {
+    const detail = cause instanceof Error ? cause.message : String(cause);
+    if (committees.isOutdated(confirmation2)) {
+      throw a.wrong(`the confirmation of ${id}: ${detail}`);
+    }
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
   }
-  return text3 + decoder2.decode();
 }
 
 // packages/client/dist/json.js
@@ -6206,94 +6345,41 @@ var Answer = class _Answer {
   }
 };
 
-// packages/client/dist/native.js
-var agent = { "user-agent": "node" };
-function hasPlainFetch() {
-  if (!String(globalThis.fetch).includes("internal/deps/undici") || !globalThis.process?.getBuiltinModule) {
-    return false;
+// packages/client/dist/progress.js
+var numberOr = (a, name) => a.has(name) ? a.number(name) : void 0;
+function readProgress(status) {
+  if (!status.has("progress")) {
+    return void 0;
   }
-  const dispatcher = globalThis[/* @__PURE__ */ Symbol.for("undici.globalDispatcher.2")];
-  if (dispatcher === void 0) {
-    return !(/* @__PURE__ */ Symbol.for("undici.globalDispatcher.1") in globalThis);
-  }
-  const member = (name) => dispatcher[Object.getOwnPropertySymbols(dispatcher).find(({ description }) => description === name) ?? ""];
-  const options = Object.values(member("options") ?? { unknown: true });
-  return dispatcher.constructor.name === "Agent" && dispatcher["dispatch"] === Object.getPrototypeOf(dispatcher).dispatch && member("factory")?.name === "defaultFactory" && options.every((value) => value === void 0 || value === Infinity);
+  const a = status.object("progress");
+  const funds = a.has("funds") ? a.object("funds") : void 0;
+  const members = a.has("members") ? a.object("members") : void 0;
+  return {
+    step: a.text("step"),
+    next: a.has("next") ? a.text("next") : void 0,
+    height: numberOr(a, "height"),
+    expires: numberOr(a, "expires"),
+    funds: funds && { mint: funds.key("mint"), needs: funds.amount("needs"), has: funds.amount("has") },
+    chunks: numberOr(a, "chunks") ?? 0,
+    applied: numberOr(a, "applied") ?? 0,
+    members: members && { held: members.number("held"), answered: members.number("answered") }
+  };
 }
-var builtIn = (url) => process.getBuiltinModule(url.startsWith("https:") ? "node:https" : "node:http").request;
-function openNatively(url, signal) {
-  return new Promise((resolve, reject) => {
-    const request = builtIn(url)(url, { headers: { ...agent, accept: "text/event-stream" }, signal });
-    request.on("error", reject);
-    request.on("upgrade", (_, socket) => socket.destroy());
-    request.on("close", () => reject(new Error(`${url}: the connection is closed`)));
-    request.on("response", (response) => {
-      const status = response.statusCode ?? 0;
-      const parts = response.on("error", () => void 0)[Symbol.asyncIterator]();
-      const reader = { read: () => parts.next(), cancel: async () => void response.destroy() };
-      if (status >= 300 && status < 400) {
-        response.destroy();
-        reject(new Error(`${url}: it redirects`));
-      }
-      resolve({ status, retryAfter: response.headers["retry-after"], reader });
-    });
-    request.end();
-  });
-}
-var exchangeOver = (requestOf2) => (url, question, limits) => {
-  const { body, contentType = "application/cbor", signal } = question;
-  const options = body ? { method: "POST", headers: { ...agent, "content-type": contentType } } : { headers: agent };
-  let timer;
-  return new Promise((resolve, reject) => {
-    let request;
-    let repeatable = body === void 0;
-    const fail = (reason) => {
-      repeatable = false;
-      reject(new Error(`${url}: ${reason}`));
-      request?.destroy();
-    };
-    timer = setTimeout(fail, limits.milliseconds, `no answer within ${limits.milliseconds} ms`);
-    const send = () => {
-      const sent = requestOf2(url)(url, { ...options, signal });
-      request = sent;
-      sent.on("error", (error) => repeatable && sent.reusedSocket && error.code === "ECONNRESET" ? send() : reject(error));
-      sent.on("upgrade", (_, socket) => {
-        socket.destroy();
-        fail("it switches protocols");
-      });
-      sent.on("response", (response) => {
-        const status = response.statusCode ?? 0;
-        const parts = [];
-        let size = 0;
-        repeatable = false;
-        response.on("error", reject);
-        response.on("data", (part) => {
-          size += part.length;
-          return size > limits.bytes ? fail(`the answer is longer than ${limits.bytes} bytes`) : parts.push(part);
-        });
-        const mark = response.headers[behindHeader] === "true" && { isBehind: true };
-        response.on("end", () => resolve({ status, retryAfter: response.headers["retry-after"], ...mark, text: Buffer.concat(parts).toString() }));
-        if (status >= 300 && status < 400) {
-          fail("it redirects");
-        }
-      });
-      sent.end(body);
-    };
-    send();
-  }).finally(() => clearTimeout(timer));
-};
-
-// packages/client/dist/recent.js
-var capacity = 4096;
-var Recent = class extends Map {
-  set(key, value) {
-    super.set(key, value);
-    if (this.size > capacity) {
-      this.delete(this.keys().next().value);
-    }
-    return this;
+function describeWait(progress, network) {
+  const mint = network && progress?.funds && findMint(network, progress.funds.mint);
+  if (mint && progress.funds) {
+    const [needs, has] = [progress.funds.needs, progress.funds.has].map((n) => formatDecimal(n, mint.decimals));
+    return `The funds are not there yet: it needs ${needs} ${mint.symbol}, and the wallet can spend ${has}. It waits for a payment or a deposit until it expires.`;
   }
-};
+  switch (progress?.next) {
+    case "decision":
+      return `The committee votes on it in height ${progress.height}.`;
+    case "buyer":
+      return "It is open: it waits for a buyer until it expires.";
+    default:
+      return void 0;
+  }
+}
 
 // packages/client/dist/signals.js
 var namedError = (name, message) => Object.assign(new Error(message), { name });
@@ -6331,15 +6417,20 @@ function anySignal(...signals) {
   follow();
   return joined.signal;
 }
+var listening = /* @__PURE__ */ new WeakMap();
 function abortable(promise, signal) {
   if (signal === void 0) {
     return promise;
   }
   throwIfAborted2(signal);
+  const { stops, onAbort } = listening.get(signal) ?? { stops: /* @__PURE__ */ new Set(), onAbort: () => stops.forEach((stop) => stop()) };
+  listening.set(signal, { stops, onAbort });
   return new Promise((resolve, reject) => {
     const stop = () => reject(reasonOf(signal));
-    signal.addEventListener("abort", stop, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", stop));
+    if (stops.add(stop).size === 1) {
+      signal.addEventListener("abort", onAbort, { once: true });
+    }
+    promise.then(resolve, reject).finally(() => stops.delete(stop) && stops.size === 0 && signal.removeEventListener("abort", onAbort));
   });
 }
 
@@ -6374,578 +6465,6 @@ function keepUnreadable(error) {
   return error;
 }
 
-// packages/client/dist/nodes.js
-var restAfterFailure = 5e3;
-var longestRest = 6e4;
-var surveyEvery = 6e4;
-var surveyWait = 3e3;
-var opinionWait = 3e3;
-var busyStatuses = [408, 429, 504];
-var probeWaits = 2;
-var probePause = 1e3;
-var timerSlack = 5;
-var quietPolls = 4;
-var searchPause = 1e3;
-var Nodes = class {
-  settings;
-  nodes;
-  known;
-  preference;
-  // A fetch without streams would wait for the end of an event stream, so the client polls instead.
-  canStream = true;
-  /** The seconds that `correctClock` adds to this machine's clock. */
-  clockOffset = 0;
-  /** The intents that a node has taken from this client. One with `since` is unproven, and was sent or last checked then. */
-  given = new Recent();
-  /** The verified intents that statuses have shown. Each further status of an intent repeats its JSON. */
-  shown = new Recent();
-  constructor(settings) {
-    this.settings = settings;
-    this.nodes = settings.nodes.map((address2) => ({ address: address2, banned: void 0, restsUntil: 0, overdue: 0, checked: void 0 }));
-    this.known = new Committees(settings);
-  }
-  /** Returns what is known of the committees, after asking each node that has not told of them for a minute. */
-  async committees(signal) {
-    const now = this.settings.clock.now();
-    const asked = this.usable().map((node) => {
-      if (node.surveyed === void 0 || Math.abs(now - node.surveyed.at) >= surveyEvery) {
-        node.surveyed = { at: now, done: this.askNetwork(node, timeoutSignal(surveyWait)).catch(() => void 0) };
-      }
-      return node.surveyed.done;
-    });
-    await abortable(Promise.all(asked), signal);
-    this.known.checkAgreed();
-    return this.known;
-  }
-  /** Returns the answers that count towards an agreement. Through the peers, that is one of each member. */
-  async witnessed(answers, signal) {
-    const { keyOfNode, least } = this.settings;
-    if (keyOfNode === void 0) {
-      return answers;
-    }
-    const { epoch, members } = (await this.committees(signal)).newest();
-    const unheard = new Set(epoch < (least?.epoch ?? 0) ? [] : members.map((m) => m.key));
-    return answers.filter(({ node }) => unheard.delete(keyOfNode(node)));
-  }
-  /** Checks that a node is of the network, and takes in what it proves of the committee. */
-  async askNetwork(node, signal) {
-    const path2 = "/api/network";
-    const a = await this.fetchJson(node.address, { path: path2, signal });
-    sameNetwork(this.settings, a);
-    this.known.hear(a);
-    node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
-  }
-  states() {
-    return this.nodes.map((n) => ({ address: this.urlOf(n.address), banned: n.banned !== void 0, restsUntil: n.restsUntil }));
-  }
-  /** The addresses in the order in which they are asked now. */
-  order() {
-    return this.usable().map((n) => n.address);
-  }
-  /** Takes the transport's order for the first wallet that signs, so that all devices of a wallet meet at one node. */
-  turnTo(wallet2) {
-    const order3 = this.preference ?? this.settings.nodesFor?.(wallet2);
-    this.preference = this.nodes.every((n) => order3?.includes(n.address)) ? order3 : [];
-  }
-  /** Returns an intent of this client if a node has taken it within the last poll's time. */
-  justGiven(id) {
-    const { clock, pollInterval } = this.settings;
-    const { signed, since = -Infinity } = this.given.get(id) ?? {};
-    return clock.now() < since + pollInterval ? signed : void 0;
-  }
-  /** Reports whether an intent of this client has gone unproven for so long that all nodes should be asked. */
-  isOverdue(id) {
-    const { clock, pollInterval } = this.settings;
-    return clock.now() >= (this.given.get(id)?.since ?? Infinity) + quietPolls * pollInterval;
-  }
-  usable() {
-    const now = this.settings.clock.now();
-    const rests2 = (n) => n.restsUntil > now ? 1 : 0;
-    const place2 = (n) => this.preference?.indexOf(n.address) ?? 0;
-    return this.nodes.filter((n) => n.banned === void 0).sort((a, b) => rests2(a) - rests2(b) || place2(a) - place2(b));
-  }
-  /**
-   * Asks node after node until one gives an answer that `read` takes. What `read` throws is the node's fault, a lie included: the
-   * next node is asked. A status such as 404 says nothing against the node, and is thrown if no other node knows better.
-   */
-  async ask(question, read) {
-    const later = (n) => n.address === question.first ? 0 : 1;
-    const asked = this.usable().filter((n) => !question.only || n.address === question.only);
-    return this.withinLimits(asked.sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
-      let denial;
-      for (const node of nodes) {
-        throwIfAborted2(question.signal);
-        try {
-          return { value: await this.askNode(node, question, read) };
-        } catch (error) {
-          throwIfAborted2(question.signal);
-          if (this.blame(node, error)) {
-            failed.set(node, error);
-          } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && !question.deniable) {
-            failed.set(node, error);
-            denial ??= error;
-          } else {
-            throw error;
-          }
-        }
-      }
-      if (denial !== void 0 && ![...failed.values()].some((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED))) {
-        throw denial;
-      }
-      return void 0;
-    });
-  }
-  /**
-   * Returns the first answer of a node other than the one that `ask` tries first, or nothing if all of them fail. If the wait
-   * `isBrief`, each node has three seconds, and one that still owes an overdue answer is left out.
-   */
-  async secondOpinion(question, read, isBrief = false) {
-    const now = this.settings.clock.now();
-    const first = question.first ?? this.order()[0];
-    const wasSlow = (n) => Number((n.slowUntil ?? 0) > now);
-    const hangs = ({ lateAt = -Infinity, heardAt = -Infinity }) => lateAt > Math.max(heardAt, now - longestRest);
-    const others = this.usable().filter((n) => n.address !== first && n.restsUntil <= now && !hangs(n) && !(isBrief && n.overdue > 0));
-    const asked = [];
-    for (const node of others.sort((a, b) => wasSlow(a) - wasSlow(b))) {
-      const answer = this.askNode(node, question, read);
-      asked.push(answer);
-      try {
-        return await abortable(Promise.any(asked), isBrief || asked.length < others.length ? timeoutSignal(opinionWait) : void 0);
-      } catch {
-        throwIfAborted2(question.signal);
-        node.slowUntil = now + longestRest;
-        node.overdue++;
-        void Promise.allSettled([answer]).then(() => node.overdue--);
-      }
-    }
-    return void 0;
-  }
-  /**
-   * Returns an error if the word of some nodes stands alone only because others have timed out since a time. Those that have
-   * answered nothing since the call `began`, not even a probe, are down. Without witnesses, any two that have answered
-   * all in time suffice.
-   */
-  async slowBeside(witnesses2, since, signal, began = since) {
-    const late = this.usable().filter((n) => ![witnesses2].flat().includes(n.address) && (n.lateAt ?? -Infinity) >= since);
-    if (witnesses2 === void 0 && this.usable().filter((n) => !late.includes(n) && (n.heardAt ?? -Infinity) >= since).length > 1) {
-      return void 0;
-    }
-    const isSlow = this.nodes.length > 1 && (await Promise.all(late.map((n) => this.showsLife(n, began, signal)))).includes(true);
-    return isSlow ? slowError(late.map((n) => n.address)) : void 0;
-  }
-  /** Returns the order without the nodes that have failed a probe since a call `began`, and have not answered afterwards. */
-  alive(began) {
-    return this.usable().filter(({ downAt = -Infinity, heardAt = -Infinity }) => downAt <= Math.max(began, heardAt)).map((n) => n.address);
-  }
-  /** Probes a node until it has answered anything since a time, or counts as down. */
-  async showsLife(node, since, signal) {
-    const { clock, answerTimeout } = this.settings;
-    const isHeard = () => (node.heardAt ?? -Infinity) >= since;
-    const end = clock.now() + probeWaits * answerTimeout;
-    while (!isHeard() && (node.downAt ?? -Infinity) <= since) {
-      const left = Math.ceil(end - clock.now());
-      if (left > 0) {
-        await this.fetchJson(node.address, { path: "/api/status", signal }, left).catch(() => clock.sleep(Math.min(probePause, left), signal));
-        throwIfAborted2(signal);
-      } else {
-        node.downAt = clock.now();
-      }
-    }
-    return isHeard();
-  }
-  /** Gives an intent to some nodes, whatever they answer. */
-  async share(signed, addresses, signal) {
-    const question = { path: "/api/intents", body: encodeIntentList([signed]), signal };
-    await Promise.allSettled(this.usable().filter((n) => addresses.includes(n.address)).map((n) => this.askNode(n, question, () => void 0)));
-  }
-  /** Asks all usable nodes at once and gives what each answered. An answer for which `suffices` holds is given alone, at once. */
-  async askAll(question, read, suffices = () => false) {
-    return this.withinLimits(this.usable(), question, async (nodes, failed) => {
-      const asked = nodes.map(async (node) => {
-        try {
-          return [{ node: node.address, answer: await this.askNode(node, question, read) }];
-        } catch (error) {
-          throwIfAborted2(question.signal);
-          this.blame(node, error);
-          failed.set(node, error);
-          return [];
-        }
-      });
-      const all = Promise.all(asked).then((answers) => answers.flat());
-      const value = await Promise.race([all, ...asked.map(async (one) => (await one).some((a) => suffices(a.answer)) ? one : all)]);
-      return value.length > 0 ? { value } : void 0;
-    });
-  }
-  /** Runs a round of requests. While it brings no value, it waits for the nodes that sent Retry-After and asks those again. */
-  async withinLimits(nodes, question, round) {
-    const failed = /* @__PURE__ */ new Map();
-    for (let left = Math.min(question.retryWait ?? Infinity, this.settings.retryWait); ; ) {
-      const result = await round(nodes, failed);
-      if (result !== void 0) {
-        return result.value;
-      }
-      nodes = nodes.filter((n) => retryAfterOf(failed.get(n)) <= left);
-      if (nodes.length === 0) {
-        const attempts = [...failed].map(([n, e]) => ({ node: n.address, reason: e instanceof Error ? e.message : String(e) }));
-        throw this.failure(attempts, [...failed.values()]);
-      }
-      const wait = Math.min(...nodes.map((n) => retryAfterOf(failed.get(n))));
-      left -= wait;
-      await this.settings.clock.sleep(wait, question.signal);
-    }
-  }
-  /** The error where no node answered: the one node's own, or one that names them all. */
-  failure(attempts, errors) {
-    const banned = this.nodes.filter((n) => n.banned !== void 0 && !attempts.some((a) => a.node === n.address));
-    attempts.push(...banned.map((n) => ({ node: n.address, reason: n.banned.message })));
-    errors.push(...banned.map((n) => n.banned));
-    const only = errors[0];
-    if (errors.length === 1 && isParadoxError(only)) {
-      return only;
-    }
-    return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts }, { cause: errors.length === 1 ? only : new AggregateError(errors) });
-  }
-  /** Notes that a node failed in the midst of a stream. */
-  failed(address2, error) {
-    const node = this.nodes.find((n) => n.address === address2);
-    if (node !== void 0) {
-      this.blame(node, error);
-    }
-  }
-  /** Notes what an error tells about a node; reports whether another node should be asked. */
-  blame(node, error) {
-    const now = this.settings.clock.now();
-    if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
-      const { status, retryAfter } = error.context;
-      if (status !== 429 && status !== 408 && status < 500) {
-        return false;
-      }
-      node.restsUntil = now + Math.min(retryAfter > 0 ? retryAfter * 1e3 : restAfterFailure, longestRest);
-    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_LIED) || isParadoxError(error, PARADOX_ERROR__CLIENT__WRONG_NETWORK)) {
-      node.banned = error;
-    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || isUnreadable(error)) {
-      return true;
-    } else if (isParadoxError(error) && !isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER)) {
-      return false;
-    } else {
-      node.restsUntil = now + restAfterFailure;
-    }
-    this.settings.onNotice({ node: node.address, error: error instanceof Error ? error : new Error(String(error)) });
-    return true;
-  }
-  async askNode(node, question, read) {
-    await this.check(node, question.signal);
-    return read(await this.fetchJson(node.address, question));
-  }
-  /** Opens an event stream of the first node that has room for one. A node without room answers everything else, so it gets no rest. */
-  async open(path2, signal) {
-    const attempts = [];
-    const errors = [];
-    for (const node of this.usable()) {
-      try {
-        return { node: node.address, reader: await this.openNode(node, path2, signal) };
-      } catch (error) {
-        throwIfAborted2(signal);
-        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
-          this.blame(node, error);
-        } else if (error.context.status !== 404) {
-          this.settings.onNotice({ node: node.address, error });
-        }
-        attempts.push({ node: node.address, reason: error instanceof Error ? error.message : String(error) });
-        errors.push(error);
-      }
-    }
-    throw this.failure(attempts, errors);
-  }
-  /** Opens a stream. The node has as long for its first bytes as for any answer. */
-  async openNode(node, path2, signal) {
-    await this.check(node, signal);
-    if (!this.canStream) {
-      throw problem(node.address, { status: 404, retryAfter: null }, { detail: "this fetch has no streams" });
-    }
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
-    try {
-      const { reader, ...opened } = await this.openStream(this.urlOf(node.address) + this.known.omitting(path2), anySignal(signal, late.signal)).catch((error) => Promise.reject(this.withoutUrl(node.address, error)));
-      if (opened.status === 200 && reader !== void 0) {
-        return reader;
-      }
-      await reader?.cancel();
-      throw problem(node.address, opened, void 0);
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-  async openStream(url, signal) {
-    if (this.isNative()) {
-      return openNatively(url, signal);
-    }
-    const response = await fetchFresh(this.settings, url, { headers: { accept: "text/event-stream" }, signal });
-    return { status: response.status, retryAfter: response.headers.get("retry-after"), reader: streamOf(response)?.getReader() };
-  }
-  /** Reports whether `node:http` can stand in for `fetch`. A program can change that at any time. */
-  isNative() {
-    return !this.settings.hasFetch && hasPlainFetch();
-  }
-  /** Checks once that a node is of the network. A check that could not be made is made again. */
-  async check(node, signal) {
-    if (node.checked === void 0) {
-      node.checked = this.askNetwork(node);
-      node.checked.catch(() => {
-        node.checked = void 0;
-      });
-    }
-    await abortable(node.checked, signal);
-  }
-  urlOf(address2) {
-    return this.settings.urls.get(address2);
-  }
-  /** Returns the error of a request without the path of the node's URL. Its cause and its other members can have that too. */
-  withoutUrl(address2, error) {
-    const url = this.urlOf(address2);
-    if (url === address2 || isParadoxError(error)) {
-      return error;
-    }
-    const { name = "Error", message = String(error) } = Object(error);
-    return Object.assign(new Error(this.withoutPath(address2, message)), { name });
-  }
-  /** Returns a text without the path of a node's URL. */
-  withoutPath(address2, text3) {
-    const url = this.urlOf(address2);
-    return url === address2 ? text3 : text3.replaceAll(new URL(url).pathname, "/…");
-  }
-  async exchange(address2, q, milliseconds2) {
-    const exchange = this.settings.exchange ?? (this.isNative() ? exchangeOver(builtIn) : void 0);
-    if (exchange !== void 0) {
-      return exchange(this.urlOf(address2) + q.path, q, { milliseconds: milliseconds2, bytes: longestAnswer });
-    }
-    const init = { signal: anySignal(q.signal, timeoutSignal(milliseconds2)) };
-    if (q.body !== void 0) {
-      init.method = "POST";
-      init.body = q.body.slice();
-      init.headers = { "content-type": q.contentType ?? "application/cbor" };
-    }
-    const response = await fetchFresh(this.settings, this.urlOf(address2) + q.path, init);
-    if (response.status === 200) {
-      this.canStream = streamOf(response) !== void 0;
-    }
-    const { status, headers } = response;
-    return { status, retryAfter: headers.get("retry-after"), isBehind: headers.get(behindHeader) === "true", text: await readText2(address2, q.path, response) };
-  }
-  async fetchJson(address2, q, wait = this.settings.answerTimeout) {
-    const { clock } = this.settings;
-    const node = this.nodes.find((n) => n.address === address2);
-    const lateFrom = clock.now() + wait - timerSlack;
-    const response = await this.exchange(address2, { ...q, path: this.known.omitting(q.path) }, wait).catch((error) => {
-      if (clock.now() >= lateFrom) {
-        node.lateAt = clock.now();
-      }
-      throw q.signal?.aborted ? error : this.withoutUrl(address2, error);
-    });
-    if (response.status < 500) {
-      node.heardAt = clock.now();
-    }
-    if (busyStatuses.includes(response.status)) {
-      node.lateAt = clock.now();
-    }
-    let value;
-    try {
-      value = JSON.parse(response.text);
-    } catch {
-      value = void 0;
-    }
-    const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
-    const limited = response.status === 429 && value?.results === void 0;
-    if (!good || limited) {
-      const told = Object.entries(typeof value === "object" && !Array.isArray(value) ? value ?? {} : {}).map(([name, v]) => [name, typeof v === "string" ? this.withoutPath(address2, v) : v]);
-      throw problem(address2, response, Object.fromEntries(told));
-    }
-    if (value === void 0) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: address2, path: q.path, detail: "it is not JSON" });
-    }
-    return new Answer(address2, q.path, value, response.isBehind);
-  }
-};
-function slowError(nodes) {
-  const attempts = nodes.map((node) => ({ node, reason: "its second opinion is late; repeat the call, or raise answerTimeout" }));
-  return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts });
-}
-function retryAfterOf(error) {
-  if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.reason === "searching") {
-    return searchPause;
-  }
-  const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
-  return limited ? Math.max(error.context.retryAfter, 1) * 1e3 : Infinity;
-}
-function problem(node, response, value) {
-  const p = typeof value === "object" && value !== null ? value : {};
-  const text3 = (name) => typeof p[name] === "string" ? p[name] : "";
-  const retryAfter = Number(response.retryAfter ?? 0);
-  return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_PROBLEM, {
-    node,
-    status: response.status,
-    code: text3("code"),
-    ...text3("reason") && { reason: text3("reason") },
-    field: text3("field"),
-    detail: text3("detail") || text3("title"),
-    remedy: text3("remedy"),
-    retryAfter: Number.isFinite(retryAfter) ? retryAfter : 0
-  });
-}
-function sameNetwork(settings, a) {
-  const { network } = settings;
-  const age = a.object("max_age");
-  const pairs = [
-    ["name", network.name, a.text("name")],
-    ["hash", network.hash, a.text("hash")],
-    ["max_age", `${network.maxAge.default} ${network.maxAge.ask} ${network.maxAge.session}`, `${age.number("default")} ${age.number("ask")} ${age.number("session")}`]
-  ];
-  for (const [field2, expected, actual] of pairs) {
-    if (expected !== actual) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__WRONG_NETWORK, { node: a.node, field: field2, expected, actual });
-    }
-  }
-}
-
-// packages/client/dist/behind.js
-function behindError(node) {
-  const detail = "the node lacks the latest settled heights, so newer payments may be missing.";
-  return problem(node, { status: 503, retryAfter: null }, { code: "not_ready", detail, remedy: "Wait, or ask another node." });
-}
-async function fresher(nodes, page, question, passed) {
-  const unmarked = (other) => {
-    if (other.isBehind) {
-      passed.add(other.node);
-      throw behindError(other.node);
-    }
-    return other;
-  };
-  const fresh = page.isBehind && !question.only ? await nodes.secondOpinion({ ...question, first: page.node }, unmarked) : void 0;
-  if (fresh?.has("first")) {
-    passed.add(page.node);
-  } else if (fresh !== void 0) {
-    nodes.failed(page.node, behindError(page.node));
-  }
-  return fresh ?? page;
-}
-var lagQuestion = { path: "/api/status", accept: [403, 404] };
-var lagsAt = (time) => (a) => {
-  const reached = a.has("chain") ? a.object("chain").raw("time") : void 0;
-  return typeof reached === "number" && reached > 0 && reached < time;
-};
-function askLags(nodes, time, signal) {
-  return nodes.askAll({ ...lagQuestion, signal }, lagsAt(time));
-}
-
-// packages/client/dist/incomplete.js
-function readIncomplete(a) {
-  const archives = a.texts("archives").filter((url) => /^https?:\/\/[!-~]+$/.test(url)).slice(0, 8);
-  const missing = a.objects("missing").map((gap) => ({ first: gap.number("first"), last: gap.number("last") }));
-  return { ...a.has("first") && { first: a.number("first") }, ...missing.length > 0 && { missing }, ...archives.length > 0 && { archives } };
-}
-function incompleteError(node, { first = 0, archives = [] }, doubt2) {
-  const where = archives.length > 0 ? ` Peers that claim to be archives (unverified): ${archives.slice(0, 3).join(" ")}` : "";
-  return new ParadoxError(PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, { node, first, archives, detail: doubt2 + where });
-}
-
-// packages/client/dist/pages.js
-var mostPages = 50;
-function historyPages(nodes, wallet2, filter, signal, reading3) {
-  const query = new URLSearchParams([...filter, ["v", `${newestIntentVersion}`]]);
-  return pages(nodes, `/api/wallets/${wallet2}/history`, query, signal, reading3);
-}
-async function* pages(nodes, path2, query, signal, { most = mostPages, first = "", only = "", passed } = {}) {
-  query.set("limit", "200");
-  for (let k = 0; k < most; k++) {
-    const question = { path: `${path2}?${query}`, first, only, signal };
-    const told = await nodes.ask(question, (a) => a);
-    const page = passed ? await fresher(nodes, told, question, passed) : told;
-    yield page;
-    const next = page.textOr("next", "");
-    if (next === "") {
-      return;
-    }
-    query.set("after", next);
-  }
-}
-
-// packages/client/dist/confirmed.js
-function readVoid(a) {
-  if (!a.has("voided")) {
-    return {};
-  }
-  const v = a.object("voided");
-  return { void: { height: v.number("height"), generation: v.number("generation"), cause: v.text("cause") }, voided: true };
-}
-async function readConfirmed(settings, nodes, a, id, signal) {
-  if (!a.has("confirmed")) {
-    return {};
-  }
-  const committees = await nodes.committees(signal);
-  const now = settings.clock.now() / 1e3;
-  let confirmation2;
-  try {
-    confirmation2 = committees.complete(a.raw("confirmed"), parseConfirmation);
-    if (confirmation2.id !== id) {
-      throw new Error(`its proof is that of ${confirmation2.id}`);
-    }
-    const slice = verifyConfirmation(settings.file, confirmation2, {
-      least: settings.least,
-      verify: settings.verify,
-      hash: settings.network.hash,
-      epochVerifier: committees.verifier
-    });
-    if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {
-      settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
-      return {};
-    }
-    const counts = committees.admitConfirmation(confirmation2.epochs, slice.height) && now < Number(slice.until);
-    return counts ? { confirmed: { ...slice, confirmation: detached(confirmation2) } } : {};
-  } catch (cause) {
-    const detail = cause instanceof Error ? cause.message : String(cause);
-    if (committees.isOutdated(confirmation2)) {
-      throw a.wrong(`the confirmation of ${id}: ${detail}`);
-    }
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
-  }
-}
-
-// packages/client/dist/progress.js
-var numberOr = (a, name) => a.has(name) ? a.number(name) : void 0;
-function readProgress(status) {
-  if (!status.has("progress")) {
-    return void 0;
-  }
-  const a = status.object("progress");
-  const funds = a.has("funds") ? a.object("funds") : void 0;
-  const members = a.has("members") ? a.object("members") : void 0;
-  return {
-    step: a.text("step"),
-    next: a.has("next") ? a.text("next") : void 0,
-    height: numberOr(a, "height"),
-    expires: numberOr(a, "expires"),
-    funds: funds && { mint: funds.key("mint"), needs: funds.amount("needs"), has: funds.amount("has") },
-    chunks: numberOr(a, "chunks") ?? 0,
-    applied: numberOr(a, "applied") ?? 0,
-    members: members && { held: members.number("held"), answered: members.number("answered") }
-  };
-}
-function describeWait(progress, network) {
-  const mint = network && progress?.funds && findMint(network, progress.funds.mint);
-  if (mint && progress.funds) {
-    const [needs, has] = [progress.funds.needs, progress.funds.has].map((n) => formatDecimal(n, mint.decimals));
-    return `The funds are not there yet: it needs ${needs} ${mint.symbol}, and the wallet can spend ${has}. It waits for a payment or a deposit until it expires.`;
-  }
-  switch (progress?.next) {
-    case "decision":
-      return `The committee votes on it in height ${progress.height}.`;
-    case "buyer":
-      return "It is open: it waits for a buyer until it expires.";
-    default:
-      return void 0;
-  }
-}
-
 // packages/client/dist/status.js
 var isStalled = (s) => s.state === "pending" && s.why?.stalled === true;
 function lie(a, claim, detail, cause) {
@@ -6954,7 +6473,9 @@ function lie(a, claim, detail, cause) {
 var outvoting = 3;
 async function fetchStatus(settings, nodes, id, signal, options = {}) {
   const { wait, members } = options;
-  const question = { path: `/api/intents/${id}${wait ? "?wait=confirmed" : members ? "?members=true" : ""}`, signal, accept: [404] };
+  const query = wait ? "?wait=confirmed" : members ? "?members=true" : "";
+  const listed = query === "" && { statusOf: id, isPatient: options.isPatient === true && nodes.crowd.isCrowded };
+  const question = { path: `/api/intents/${id}${query}`, signal, accept: [404], ...listed };
   let unreadable3;
   const read = async (a) => {
     unreadable3 ??= unreadableIn(settings.network, a, id);
@@ -7128,11 +6649,11 @@ function proven(settings, committees, a, value, id, created) {
   let receipt;
   let header2;
   try {
-    const json2 = JSON.stringify(value);
-    const last = committees.lastReceipt?.json === json2 ? committees.lastReceipt : void 0;
-    receipt = last?.receipt ?? committees.complete(value, parseReceipt);
-    header2 = last?.header ?? verifyReceipt(settings.file, receipt, { least: settings.least, epochVerifier: committees.verifier, hash: settings.network.hash });
-    committees.lastReceipt = { json: json2, receipt, header: header2 };
+    ({ proof: receipt, body: header2 } = committees.receipts.verify(value, () => {
+      receipt = committees.complete(value, parseReceipt);
+      const options = { least: settings.least, epochVerifier: committees.verifier, hash: settings.network.hash };
+      return { proof: receipt, body: verifyReceipt(settings.file, receipt, options) };
+    }));
     committees.admitReceipt(receipt.epochs, header2, committees.hasEnded(header2.epoch) ? created() : void 0);
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
@@ -7233,7 +6754,8 @@ async function* searchPayments(settings, nodes, filter, unsettled, signal, lookU
   const wanted = (h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in" && (filter.memo === void 0 || h.textOr("memo", "") === filter.memo) && h.raw("leg") !== "share" && !(h.has("amount") && h.amount("amount") < least) && !isOfOtherMint(h);
   const deniesOne = () => filter.memo !== void 0 && yielded.size === 0;
   const search2 = { wallet: filter.to, query, unsettled, wanted, doubt: doubt2, isLookUp: lookUp !== void 0, deniesOne };
-  for await (const status of searchHistory(settings, nodes, search2, signal)) {
+  const statuses = lookUp?.hints?.length ? await Promise.all(lookUp.hints.map((id) => fetchStatus(settings, nodes, id, signal, { final: !unsettled }))).then((all) => all.filter(({ state }) => unsettled || state === "settled")) : searchHistory(settings, nodes, search2, signal);
+  for await (const status of statuses) {
     const { id, intent, confirmed } = status;
     if (intent?.kind !== "pay" || intent.to !== filter.to || intent.amount < least) {
       continue;
@@ -7468,7 +6990,7 @@ function isDamaged({ mints }, query, given = "") {
   const alike = mints.filter(({ mint }) => mint.startsWith(given) || given.startsWith(mint));
   return damage.test(query) || alike.length > 0 && alike.every(({ mint }) => mint !== given);
 }
-async function findPayment(settings, nodes, input, { signal, state } = {}) {
+async function findPayment(settings, nodes, input, { signal, state } = {}, hints2 = []) {
   if (state !== void 0 && state !== "confirmed" && state !== "settled") {
     throw invalid3("state must be confirmed or settled");
   }
@@ -7479,8 +7001,8 @@ async function findPayment(settings, nodes, input, { signal, state } = {}) {
   const filter = { to, mint, memo: reference, ...since && { since: new Date(since.getTime() - clockMargin) } };
   const price = { to, mint, amount, shares: shares2 };
   const doubted = shares2 ? void 0 : asBaseUnits(settings.network, input);
-  const least = doubted ?? dividePrice(settings.network, price).rest;
-  const payments = state === "confirmed" ? searchPayments(settings, nodes, filter, true, signal, { least }) : findPayments(settings, nodes, filter, signal, { least });
+  const lookUp = { least: doubted ?? dividePrice(settings.network, price).rest, hints: hints2 };
+  const payments = state === "confirmed" ? searchPayments(settings, nodes, filter, true, signal, lookUp) : findPayments(settings, nodes, filter, signal, lookUp);
   for await (const payment of payments) {
     if (givesEachPart(settings.network, price, payment.intent)) {
       return payment;
@@ -7497,14 +7019,20 @@ function asBaseUnits(network, { amount, mint }) {
   const digits = `${amount}`;
   return mint === key && /^[1-9]\d*$/.test(digits) && digits.length >= decimals - 1 ? BigInt(digits) : void 0;
 }
-async function waitForPayment(settings, nodes, input, options = {}) {
+async function waitForPayment(settings, nodes, arrivals, input, options = {}) {
+  const checked3 = checkRequest(settings.network, input);
+  const wait = { to: checked3.to, memo: checked3.reference?.toString(), takesUnsettled: options.state === "confirmed", hints: /* @__PURE__ */ new Set() };
+  arrivals.add(wait);
+  return pollForPayment(settings, nodes, { ...checked3, ...input }, options, () => arrivals.pause(wait, options.signal)).finally(() => arrivals.remove(wait));
+}
+async function pollForPayment(settings, nodes, request, options, pause) {
   const { signal } = options;
-  const request = { ...checkRequest(settings.network, input), ...input };
   let warnings = 0;
   const warningOnce = { ...settings, onWarning: (notice) => warnings++ === 0 && settings.onWarning(notice) };
-  for (const warned = /* @__PURE__ */ new Set(); ; await settings.clock.sleep(settings.pollInterval, signal)) {
+  const warned = /* @__PURE__ */ new Set();
+  for (let hints2 = []; ; hints2 = hints2.length > 0 ? [] : await pause()) {
     try {
-      const payment = await findPayment(warningOnce, nodes, request, options);
+      const payment = await findPayment(warningOnce, nodes, request, options, hints2);
       if (payment !== void 0) {
         return payment;
       }
@@ -7625,6 +7153,204 @@ function checkWish(settings, wish, optional2, options) {
     }
   }
 }
+
+// packages/client/dist/crowd.js
+var few = 4;
+var many = 32;
+var gatherStep = 100;
+var maxGatherSteps = 5;
+var loneRest = 2e3;
+var Crowd = class {
+  settings;
+  /** How many waits are running. Each one counts itself. */
+  size = 0;
+  // The functions that wake the sleepers of each group, the longest sleeper first.
+  groups = /* @__PURE__ */ new Map();
+  ticking;
+  constructor(settings) {
+    this.settings = settings;
+  }
+  get isCrowded() {
+    return this.size > few;
+  }
+  /** Sleeps until the caller should poll again. */
+  async pause(group, signal) {
+    if (!this.isCrowded) {
+      return this.settings.clock.sleep(this.settings.pollInterval, signal);
+    }
+    const sleepers = this.groups.get(group) ?? /* @__PURE__ */ new Set();
+    let wake;
+    const woken = new Promise((resolve) => {
+      wake = resolve;
+    });
+    this.groups.set(group, sleepers.add(wake));
+    if (this.ticking === void 0) {
+      this.ticking = new AbortController();
+      this.tick(this.ticking.signal).catch(() => void 0);
+    }
+    try {
+      await abortable(woken, signal);
+    } finally {
+      sleepers.delete(wake);
+      if (sleepers.size === 0) {
+        this.groups.delete(group);
+      }
+      if (this.groups.size === 0) {
+        this.ticking?.abort();
+        this.ticking = void 0;
+      }
+    }
+  }
+  /** Wakes the longest sleepers of a group, or all of them. */
+  wake(group, most = Infinity) {
+    for (const wake of this.groups.get(group) ?? []) {
+      if (most-- === 0) {
+        return;
+      }
+      wake();
+    }
+  }
+  /** Gives each sleeper its turn in time, because a group is only a node's claim. */
+  async tick(signal) {
+    while (!signal.aborted) {
+      await this.settings.clock.sleep(this.settings.pollInterval, signal);
+      [...this.groups.keys()].forEach((group) => this.wake(group, few));
+    }
+  }
+};
+var Gathering = class {
+  settings;
+  crowd;
+  ended;
+  calls = 0;
+  restsUntil = 0;
+  constructor(settings, crowd) {
+    this.settings = settings;
+    this.crowd = crowd;
+  }
+  /** Returns a promise if the call should wait for others. */
+  join(signal) {
+    if (this.ended === void 0 && (this.crowd.size < many || this.settings.clock.now() < this.restsUntil)) {
+      return void 0;
+    }
+    this.calls++;
+    return abortable(this.ended ??= this.gather(), signal);
+  }
+  async gather() {
+    const { clock } = this.settings;
+    for (let steps = 0, seen = 0; steps < maxGatherSteps && this.calls > seen; steps++) {
+      seen = this.calls;
+      await clock.sleep(gatherStep);
+    }
+    this.restsUntil = this.calls === 1 ? clock.now() + loneRest : 0;
+    this.calls = 0;
+    this.ended = void 0;
+  }
+};
+
+// packages/client/dist/arrivals.js
+var lookback = 3e5;
+var Arrivals = class {
+  settings;
+  nodes;
+  // Both have the one that is next in turn first.
+  waits = /* @__PURE__ */ new Set();
+  payees = /* @__PURE__ */ new Map();
+  watching;
+  constructor(settings, nodes) {
+    this.settings = settings;
+    this.nodes = nodes;
+  }
+  /** Registers a wait. That must precede its first search, so that no payment falls between the two. */
+  add(wait) {
+    this.waits.add(wait);
+    if (!this.payees.has(wait.to)) {
+      this.payees.set(wait.to, { since: new Date(this.settings.clock.now() - lookback), height: 0, rows: /* @__PURE__ */ new Set() });
+    }
+    if (this.waits.size > few && this.watching === void 0) {
+      this.watching = new AbortController();
+      this.watch(this.watching.signal).catch(() => void 0);
+    }
+  }
+  remove(wait) {
+    this.waits.delete(wait);
+    if (this.waits.size <= few) {
+      this.watching?.abort();
+      this.watching = void 0;
+      this.waits.forEach(({ wake }) => wake?.());
+    }
+    if (this.waits.size === 0) {
+      this.payees.clear();
+    }
+  }
+  /** Sleeps until some payments may be those of a wait, and returns them. Without any, the wait should search itself. */
+  async pause(wait, signal) {
+    if (this.watching === void 0) {
+      await this.settings.clock.sleep(this.settings.pollInterval, signal);
+    } else if (wait.hints.size === 0) {
+      await abortable(new Promise((resolve) => {
+        wait.wake = resolve;
+      }), signal);
+      wait.wake = void 0;
+    }
+    const hints2 = [...wait.hints];
+    wait.hints.clear();
+    return hints2;
+  }
+  /** In each round it reads the histories of a few payees, and lets one wait make a search of its own. */
+  async watch(signal) {
+    const reading3 = /* @__PURE__ */ new Set();
+    while (!signal.aborted) {
+      await this.settings.clock.sleep(this.settings.pollInterval, signal);
+      const awaited = new Set([...this.waits].map(({ to }) => to));
+      for (const [to, payee] of [...this.payees].filter(([key]) => !reading3.has(key))) {
+        if (!awaited.has(to)) {
+          this.payees.delete(to);
+        } else if (reading3.size < few) {
+          this.payees.delete(to);
+          this.payees.set(to, payee);
+          reading3.add(to);
+          void this.read(to, payee, signal).catch(() => void 0).then(() => reading3.delete(to));
+        }
+      }
+      const [next] = this.waits;
+      if (next !== void 0) {
+        this.waits.delete(next);
+        this.waits.add(next);
+        next.wake?.();
+      }
+    }
+  }
+  /** Reads a payee's history back to the last reading, and gives its new rows to the waits with their memos. */
+  async read(to, payee, signal) {
+    const rows = /* @__PURE__ */ new Set();
+    const fresh = /* @__PURE__ */ new Map();
+    let newest = 0;
+    for await (const page of historyPages(this.nodes, to, queryOf({ to, since: payee.since }, { kind: "pay" }), signal)) {
+      const settled = page.objects("history");
+      for (const row of [...page.objects("unsettled"), ...settled].filter((r) => r.has("id") && r.has("memo"))) {
+        const [memo, state] = [row.text("memo"), row.textOr("state", "")];
+        const name = `${row.text("id")} ${state} ${row.raw("confirmed") === true}`;
+        rows.add(name);
+        if (!payee.rows.has(name)) {
+          (fresh.get(memo) ?? fresh.set(memo, []).get(memo)).push({ id: row.id("id"), isSettled: state === "settled" });
+        }
+      }
+      const heights = settled.filter((row) => row.raw("state") === "settled" && row.has("height")).map((row) => row.number("height"));
+      newest = Math.max(newest, ...heights);
+      if (heights.some((height) => height <= payee.height)) {
+        break;
+      }
+    }
+    Object.assign(payee, { height: newest, rows });
+    for (const wait of [...this.waits].filter((w) => w.to === to)) {
+      fresh.get(wait.memo)?.filter(({ isSettled }) => isSettled || wait.takesUnsettled).forEach(({ id }) => wait.hints.add(id));
+      if (wait.hints.size > 0) {
+        wait.wake?.();
+      }
+    }
+  }
+};
 
 // packages/client/dist/asks.js
 var queryOf2 = (filter) => new URLSearchParams(Object.entries(filter).filter(([, value]) => value !== void 0));
@@ -8366,6 +8092,670 @@ function settle(config) {
   };
 }
 
+// packages/client/dist/fetching.js
+var longestAnswer = 16 << 20;
+async function fetchFresh(host, url, init) {
+  const options = { ...init, redirect: "manual", next: { revalidate: 0 } };
+  const response = await host.fetch(url, options);
+  if (response.type === "opaqueredirect" || [301, 302, 303, 307, 308].includes(response.status)) {
+    await streamOf(response)?.cancel();
+    throw new TypeError("it redirects");
+  }
+  return response;
+}
+var streamOf = ({ body }) => typeof body?.getReader === "function" ? body : void 0;
+async function readText2(node, path2, response) {
+  const stream = streamOf(response);
+  const text3 = await (stream === void 0 ? response.text() : readStream(stream));
+  if (text3 === void 0 || text3.length > longestAnswer) {
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail: `it is longer than ${longestAnswer} bytes` });
+  }
+  return text3;
+}
+async function readStream(stream) {
+  const decoder2 = new TextDecoder();
+  const reader = stream.getReader();
+  let text3 = "";
+  let size = 0;
+  for (let part = await reader.read(); !part.done; part = await reader.read()) {
+    size += part.value.length;
+    if (size > longestAnswer) {
+      await reader.cancel();
+      return void 0;
+    }
+    text3 += decoder2.decode(part.value, { stream: true });
+  }
+  return text3 + decoder2.decode();
+}
+
+// packages/client/dist/native.js
+var agent = { "user-agent": "node" };
+function hasPlainFetch() {
+  if (!String(globalThis.fetch).includes("internal/deps/undici") || !globalThis.process?.getBuiltinModule) {
+    return false;
+  }
+  const dispatcher = globalThis[/* @__PURE__ */ Symbol.for("undici.globalDispatcher.2")];
+  if (dispatcher === void 0) {
+    return !(/* @__PURE__ */ Symbol.for("undici.globalDispatcher.1") in globalThis);
+  }
+  const member = (name) => dispatcher[Object.getOwnPropertySymbols(dispatcher).find(({ description }) => description === name) ?? ""];
+  const options = Object.values(member("options") ?? { unknown: true });
+  return dispatcher.constructor.name === "Agent" && dispatcher["dispatch"] === Object.getPrototypeOf(dispatcher).dispatch && member("factory")?.name === "defaultFactory" && options.every((value) => value === void 0 || value === Infinity);
+}
+var builtIn = (url) => process.getBuiltinModule(url.startsWith("https:") ? "node:https" : "node:http").request;
+function openNatively(url, signal) {
+  return new Promise((resolve, reject) => {
+    const request = builtIn(url)(url, { headers: { ...agent, accept: "text/event-stream" }, signal });
+    request.on("error", reject);
+    request.on("upgrade", (_, socket) => socket.destroy());
+    request.on("close", () => reject(new Error(`${url}: the connection is closed`)));
+    request.on("response", (response) => {
+      const status = response.statusCode ?? 0;
+      const parts = response.on("error", () => void 0)[Symbol.asyncIterator]();
+      const reader = { read: () => parts.next(), cancel: async () => void response.destroy() };
+      if (status >= 300 && status < 400) {
+        response.destroy();
+        reject(new Error(`${url}: it redirects`));
+      }
+      resolve({ status, retryAfter: response.headers["retry-after"], reader });
+    });
+    request.end();
+  });
+}
+var exchangeOver = (requestOf2) => (url, question, limits) => {
+  const { body, contentType = "application/cbor", signal } = question;
+  const options = body ? { method: "POST", headers: { ...agent, "content-type": contentType } } : { headers: agent };
+  let timer;
+  return new Promise((resolve, reject) => {
+    let request;
+    let repeatable = body === void 0;
+    const fail = (reason) => {
+      repeatable = false;
+      reject(new Error(`${url}: ${reason}`));
+      request?.destroy();
+    };
+    timer = setTimeout(fail, limits.milliseconds, `no answer within ${limits.milliseconds} ms`);
+    const send = () => {
+      const sent = requestOf2(url)(url, { ...options, signal });
+      request = sent;
+      sent.on("error", (error) => repeatable && sent.reusedSocket && error.code === "ECONNRESET" ? send() : reject(error));
+      sent.on("upgrade", (_, socket) => {
+        socket.destroy();
+        fail("it switches protocols");
+      });
+      sent.on("response", (response) => {
+        const status = response.statusCode ?? 0;
+        const parts = [];
+        let size = 0;
+        repeatable = false;
+        response.on("error", reject);
+        response.on("data", (part) => {
+          size += part.length;
+          return size > limits.bytes ? fail(`the answer is longer than ${limits.bytes} bytes`) : parts.push(part);
+        });
+        const mark = response.headers[behindHeader] === "true" && { isBehind: true };
+        response.on("end", () => resolve({ status, retryAfter: response.headers["retry-after"], ...mark, text: Buffer.concat(parts).toString() }));
+        if (status >= 300 && status < 400) {
+          fail("it redirects");
+        }
+      });
+      sent.end(body);
+    };
+    send();
+  }).finally(() => clearTimeout(timer));
+};
+
+// packages/client/dist/statuslists.js
+var maxIds = 500;
+var idsPerRequest = 100;
+var requestPause = 50;
+var patientPause = 250;
+var lackingStatuses = [403, 404, 405];
+var lackingRest = 6e4;
+async function expand(list2, value, path2) {
+  const entry = new Answer(list2.node, path2, value);
+  if (entry.has("problem")) {
+    const status2 = entry.object("problem").number("status");
+    if (status2 !== 404) {
+      throw problem(list2.node, { status: status2, retryAfter: null }, entry.raw("problem"));
+    }
+    return new Answer(list2.node, path2, entry.raw("problem"), list2.isBehind);
+  }
+  const shared = (name) => new Answer(list2.node, path2, list2.list(`${name}s`)[entry.number(name)]);
+  const own = entry.object("status");
+  const status = { ...own.members };
+  if (entry.has("height")) {
+    const [accepted, height] = [own.object("accepted"), shared("height")];
+    status["accepted"] = { ...accepted.members, proof: { ...accepted.object("proof").members, ...height.object("proof").members } };
+    status["settled"] = height.raw("settled");
+  }
+  if (entry.has("slice")) {
+    status["confirmed"] = { ...own.object("confirmed").members, ...shared("slice").members };
+  }
+  return new Answer(list2.node, path2, status, list2.isBehind);
+}
+var StatusLists = class {
+  settings;
+  send;
+  queue = [];
+  singles = 0;
+  isRunning = false;
+  lackingUntil = 0;
+  /** `send` makes one request to the node. */
+  constructor(settings, send) {
+    this.settings = settings;
+    this.send = send;
+  }
+  get lacksRoute() {
+    return this.settings.clock.now() < this.lackingUntil;
+  }
+  /** Reports whether a question would become part of a list. */
+  joins({ statusOf, isPatient = false }) {
+    return statusOf !== void 0 && (isPatient || this.singles >= few);
+  }
+  /** Answers a question, alone or from a list. */
+  ask(question) {
+    const { statusOf: id, signal } = question;
+    if (id === void 0) {
+      return this.send(question);
+    }
+    if (!this.joins(question)) {
+      this.singles++;
+      return this.send(question).finally(() => this.singles--);
+    }
+    const answer = new Promise((resolve) => this.queue.push({ id, question, since: this.settings.clock.now(), resolve }));
+    answer.catch(() => void 0);
+    if (!this.isRunning) {
+      void this.run();
+    }
+    return abortable(answer, signal);
+  }
+  async run() {
+    const { clock } = this.settings;
+    this.isRunning = true;
+    await clock.sleep(0);
+    while (this.queue.length > 0) {
+      this.queue = this.queue.filter(({ question }) => !question.signal?.aborted);
+      const began = clock.now();
+      const requests = await (this.lacksRoute ? this.askSingly() : this.askTogether());
+      const pause = (milliseconds2) => clock.sleep(Math.min(milliseconds2, Math.max(0, began + milliseconds2 - clock.now())));
+      await pause(requests * requestPause);
+      if (this.queue.length < idsPerRequest && this.queue.every(({ question }) => question.isPatient)) {
+        await pause(Math.min(patientPause, this.settings.pollInterval));
+      }
+    }
+    this.isRunning = false;
+  }
+  /** Asks for the oldest lookups one by one, and returns their number. A cancel or a revoke must end at any node. */
+  async askSingly() {
+    const lookups = this.queue.splice(0, few);
+    const results = await Promise.allSettled(lookups.map(({ question, resolve }) => {
+      const answer = this.send(question);
+      resolve(answer);
+      return answer;
+    }));
+    const failure = results.find((result, k) => result.status === "rejected" && !lookups[k].question.signal?.aborted);
+    if (failure?.status === "rejected") {
+      this.failAll(failure.reason);
+    }
+    return lookups.length;
+  }
+  /** Sends one list, and returns how many requests the node counts for it. */
+  async askTogether() {
+    const { clock, answerTimeout } = this.settings;
+    const ids = this.queue.slice(0, maxIds).map(({ id }) => id);
+    if (ids.length === 0) {
+      return 0;
+    }
+    try {
+      const list2 = await this.send({ path: "/api/statuses", body: new TextEncoder().encode(JSON.stringify({ ids })), contentType: "application/json" });
+      const entries = list2.list("statuses");
+      if (entries.length === 0 || entries.length > ids.length) {
+        throw list2.wrong(`1 to ${ids.length} statuses are wanted`);
+      }
+      this.queue.splice(0, entries.length).forEach(({ question, resolve }, k) => resolve(expand(list2, entries[k], question.path)));
+      if (entries.length < ids.length && clock.now() > this.queue[0].since + answerTimeout) {
+        throw list2.wrong(`it has left a status out for ${answerTimeout} ms`);
+      }
+    } catch (error) {
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && lackingStatuses.includes(error.context.status)) {
+        this.lackingUntil = clock.now() + lackingRest;
+      } else {
+        this.failAll(error);
+      }
+    }
+    return Math.ceil(ids.length / idsPerRequest);
+  }
+  /** Gives the node's failure to all lookups, so that each goes on to the next node without a timeout of its own. */
+  failAll(error) {
+    this.queue.splice(0).forEach(({ resolve }) => resolve(Promise.reject(error)));
+  }
+};
+
+// packages/client/dist/nodes.js
+var restAfterFailure = 5e3;
+var longestRest = 6e4;
+var surveyEvery = 6e4;
+var surveyWait = 3e3;
+var opinionWait = 3e3;
+var busyStatuses = [408, 429, 504];
+var probeWaits = 2;
+var probePause = 1e3;
+var timerSlack = 5;
+var quietPolls = 4;
+var searchPause = 1e3;
+var Nodes = class {
+  settings;
+  nodes;
+  known;
+  preference;
+  // A fetch without streams would wait for the end of an event stream, so the client polls instead.
+  canStream = true;
+  /** The seconds that `correctClock` adds to this machine's clock. */
+  clockOffset = 0;
+  /** The intents that a node has taken from this client. One with `since` is unproven, and was sent or last checked then. */
+  given = new Recent();
+  /** The verified intents that statuses have shown. Each further status of an intent repeats its JSON. */
+  shown = new Recent();
+  crowd;
+  constructor(settings) {
+    this.settings = settings;
+    this.nodes = settings.nodes.map((address2) => {
+      const lists = new StatusLists(settings, (question) => this.fetchJson(address2, question));
+      return { address: address2, lists, banned: void 0, restsUntil: 0, overdue: 0, checked: void 0 };
+    });
+    this.crowd = new Crowd(settings);
+    this.known = new Committees(settings);
+  }
+  /** Returns what is known of the committees, after asking each node that has not told of them for a minute. */
+  async committees(signal) {
+    const now = this.settings.clock.now();
+    const asked = this.usable().map((node) => {
+      if (node.surveyed === void 0 || Math.abs(now - node.surveyed.at) >= surveyEvery) {
+        node.surveyed = { at: now, done: this.askNetwork(node, timeoutSignal(surveyWait)).catch(() => void 0) };
+      }
+      return node.surveyed.done;
+    });
+    await abortable(Promise.all(asked), signal);
+    this.known.checkAgreed();
+    return this.known;
+  }
+  /** Returns the answers that count towards an agreement. Through the peers, that is one of each member. */
+  async witnessed(answers, signal) {
+    const { keyOfNode, least } = this.settings;
+    if (keyOfNode === void 0) {
+      return answers;
+    }
+    const { epoch, members } = (await this.committees(signal)).newest();
+    const unheard = new Set(epoch < (least?.epoch ?? 0) ? [] : members.map((m) => m.key));
+    return answers.filter(({ node }) => unheard.delete(keyOfNode(node)));
+  }
+  /** Checks that a node is of the network, and takes in what it proves of the committee. */
+  async askNetwork(node, signal) {
+    const path2 = "/api/network";
+    const a = await this.fetchJson(node.address, { path: path2, signal });
+    sameNetwork(this.settings, a);
+    this.known.hear(a);
+    node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
+  }
+  states() {
+    return this.nodes.map((n) => ({ address: this.urlOf(n.address), banned: n.banned !== void 0, restsUntil: n.restsUntil }));
+  }
+  /** The addresses in the order in which they are asked now. */
+  order() {
+    return this.usable().map((n) => n.address);
+  }
+  /** Takes the transport's order for the first wallet that signs, so that all devices of a wallet meet at one node. */
+  turnTo(wallet2) {
+    const order3 = this.preference ?? this.settings.nodesFor?.(wallet2);
+    this.preference = this.nodes.every((n) => order3?.includes(n.address)) ? order3 : [];
+  }
+  /** Returns an intent of this client if a node has taken it within the last poll's time. */
+  justGiven(id) {
+    const { clock, pollInterval } = this.settings;
+    const { signed, since = -Infinity } = this.given.get(id) ?? {};
+    return clock.now() < since + pollInterval ? signed : void 0;
+  }
+  /** Reports whether an intent of this client has gone unproven for so long that all nodes should be asked. */
+  isOverdue(id) {
+    const { clock, pollInterval } = this.settings;
+    return clock.now() >= (this.given.get(id)?.since ?? Infinity) + quietPolls * pollInterval;
+  }
+  usable() {
+    const now = this.settings.clock.now();
+    const rests2 = (n) => n.restsUntil > now ? 1 : 0;
+    const place2 = (n) => this.preference?.indexOf(n.address) ?? 0;
+    return this.nodes.filter((n) => n.banned === void 0).sort((a, b) => rests2(a) - rests2(b) || place2(a) - place2(b));
+  }
+  /**
+   * Asks node after node until one gives an answer that `read` takes. What `read` throws is the node's fault, a lie included: the
+   * next node is asked. A status such as 404 says nothing against the node, and is thrown if no other node knows better.
+   */
+  async ask(question, read) {
+    const isDown = ({ lists }) => lists.lacksRoute && lists.joins(question);
+    const later = (n) => n.address === question.first ? 0 : 1 + Number(isDown(n));
+    const asked = this.usable().filter((n) => !question.only || n.address === question.only);
+    return this.withinLimits(asked.sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
+      let denial;
+      for (const node of nodes) {
+        throwIfAborted2(question.signal);
+        try {
+          return { value: await this.askNode(node, question, read) };
+        } catch (error) {
+          throwIfAborted2(question.signal);
+          if (this.blame(node, error)) {
+            failed.set(node, error);
+          } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && !question.deniable) {
+            failed.set(node, error);
+            denial ??= error;
+          } else {
+            throw error;
+          }
+        }
+      }
+      if (denial !== void 0 && ![...failed.values()].some((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED))) {
+        throw denial;
+      }
+      return void 0;
+    });
+  }
+  /**
+   * Returns the first answer of a node other than the one that `ask` tries first, or nothing if all of them fail. If the wait
+   * `isBrief`, each node has three seconds, and one that still owes an overdue answer is left out.
+   */
+  async secondOpinion(question, read, isBrief = false) {
+    const now = this.settings.clock.now();
+    const first = question.first ?? this.order()[0];
+    const wasSlow = (n) => Number((n.slowUntil ?? 0) > now);
+    const hangs = ({ lateAt = -Infinity, heardAt = -Infinity }) => lateAt > Math.max(heardAt, now - longestRest);
+    const others = this.usable().filter((n) => n.address !== first && n.restsUntil <= now && !hangs(n) && !(isBrief && n.overdue > 0));
+    const asked = [];
+    for (const node of others.sort((a, b) => wasSlow(a) - wasSlow(b))) {
+      const answer = this.askNode(node, question, read);
+      asked.push(answer);
+      try {
+        return await abortable(Promise.any(asked), isBrief || asked.length < others.length ? timeoutSignal(opinionWait) : void 0);
+      } catch {
+        throwIfAborted2(question.signal);
+        node.slowUntil = now + longestRest;
+        node.overdue++;
+        void Promise.allSettled([answer]).then(() => node.overdue--);
+      }
+    }
+    return void 0;
+  }
+  /**
+   * Returns an error if the word of some nodes stands alone only because others have timed out since a time. Those that have
+   * answered nothing since the call `began`, not even a probe, are down. Without witnesses, any two that have answered
+   * all in time suffice.
+   */
+  async slowBeside(witnesses2, since, signal, began = since) {
+    const late = this.usable().filter((n) => ![witnesses2].flat().includes(n.address) && (n.lateAt ?? -Infinity) >= since);
+    if (witnesses2 === void 0 && this.usable().filter((n) => !late.includes(n) && (n.heardAt ?? -Infinity) >= since).length > 1) {
+      return void 0;
+    }
+    const isSlow = this.nodes.length > 1 && (await Promise.all(late.map((n) => this.showsLife(n, began, signal)))).includes(true);
+    return isSlow ? slowError(late.map((n) => n.address)) : void 0;
+  }
+  /** Returns the order without the nodes that have failed a probe since a call `began`, and have not answered afterwards. */
+  alive(began) {
+    return this.usable().filter(({ downAt = -Infinity, heardAt = -Infinity }) => downAt <= Math.max(began, heardAt)).map((n) => n.address);
+  }
+  /** Probes a node until it has answered anything since a time, or counts as down. */
+  async showsLife(node, since, signal) {
+    const { clock, answerTimeout } = this.settings;
+    const isHeard = () => (node.heardAt ?? -Infinity) >= since;
+    const end = clock.now() + probeWaits * answerTimeout;
+    while (!isHeard() && (node.downAt ?? -Infinity) <= since) {
+      const left = Math.ceil(end - clock.now());
+      if (left > 0) {
+        await this.fetchJson(node.address, { path: "/api/status", signal }, left).catch(() => clock.sleep(Math.min(probePause, left), signal));
+        throwIfAborted2(signal);
+      } else {
+        node.downAt = clock.now();
+      }
+    }
+    return isHeard();
+  }
+  /** Gives an intent to some nodes, whatever they answer. */
+  async share(signed, addresses, signal) {
+    const question = { path: "/api/intents", body: encodeIntentList([signed]), signal };
+    await Promise.allSettled(this.usable().filter((n) => addresses.includes(n.address)).map((n) => this.askNode(n, question, () => void 0)));
+  }
+  /** Asks all usable nodes at once and gives what each answered. An answer for which `suffices` holds is given alone, at once. */
+  async askAll(question, read, suffices = () => false) {
+    return this.withinLimits(this.usable(), question, async (nodes, failed) => {
+      const asked = nodes.map(async (node) => {
+        try {
+          return [{ node: node.address, answer: await this.askNode(node, question, read) }];
+        } catch (error) {
+          throwIfAborted2(question.signal);
+          this.blame(node, error);
+          failed.set(node, error);
+          return [];
+        }
+      });
+      const all = Promise.all(asked).then((answers) => answers.flat());
+      const value = await Promise.race([all, ...asked.map(async (one) => (await one).some((a) => suffices(a.answer)) ? one : all)]);
+      return value.length > 0 ? { value } : void 0;
+    });
+  }
+  /** Runs a round of requests. While it brings no value, it waits for the nodes that sent Retry-After and asks those again. */
+  async withinLimits(nodes, question, round) {
+    const failed = /* @__PURE__ */ new Map();
+    for (let left = Math.min(question.retryWait ?? Infinity, this.settings.retryWait); ; ) {
+      const result = await round(nodes, failed);
+      if (result !== void 0) {
+        return result.value;
+      }
+      nodes = nodes.filter((n) => retryAfterOf(failed.get(n)) <= left);
+      if (nodes.length === 0) {
+        const attempts = [...failed].map(([n, e]) => ({ node: n.address, reason: e instanceof Error ? e.message : String(e) }));
+        throw this.failure(attempts, [...failed.values()]);
+      }
+      const wait = Math.min(...nodes.map((n) => retryAfterOf(failed.get(n))));
+      left -= wait;
+      await this.settings.clock.sleep(wait, question.signal);
+    }
+  }
+  /** The error where no node answered: the one node's own, or one that names them all. */
+  failure(attempts, errors) {
+    const banned = this.nodes.filter((n) => n.banned !== void 0 && !attempts.some((a) => a.node === n.address));
+    attempts.push(...banned.map((n) => ({ node: n.address, reason: n.banned.message })));
+    errors.push(...banned.map((n) => n.banned));
+    const only = errors[0];
+    if (errors.length === 1 && isParadoxError(only)) {
+      return only;
+    }
+    return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts }, { cause: errors.length === 1 ? only : new AggregateError(errors) });
+  }
+  /** Notes that a node failed in the midst of a stream. */
+  failed(address2, error) {
+    const node = this.nodes.find((n) => n.address === address2);
+    if (node !== void 0) {
+      this.blame(node, error);
+    }
+  }
+  /** Notes what an error tells about a node; reports whether another node should be asked. */
+  blame(node, error) {
+    const now = this.settings.clock.now();
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
+      const { status, retryAfter } = error.context;
+      if (status !== 429 && status !== 408 && status < 500) {
+        return false;
+      }
+      node.restsUntil = now + Math.min(retryAfter > 0 ? retryAfter * 1e3 : restAfterFailure, longestRest);
+    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_LIED) || isParadoxError(error, PARADOX_ERROR__CLIENT__WRONG_NETWORK)) {
+      node.banned = error;
+    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || isUnreadable(error)) {
+      return true;
+    } else if (isParadoxError(error) && !isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER)) {
+      return false;
+    } else {
+      node.restsUntil = now + restAfterFailure;
+    }
+    this.settings.onNotice({ node: node.address, error: error instanceof Error ? error : new Error(String(error)) });
+    return true;
+  }
+  async askNode(node, question, read) {
+    await this.check(node, question.signal);
+    return read(await node.lists.ask(question));
+  }
+  /** Opens an event stream of the first node that has room for one. A node without room answers everything else, so it gets no rest. */
+  async open(path2, signal) {
+    const attempts = [];
+    const errors = [];
+    for (const node of this.usable()) {
+      try {
+        return { node: node.address, reader: await this.openNode(node, path2, signal) };
+      } catch (error) {
+        throwIfAborted2(signal);
+        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
+          this.blame(node, error);
+        } else if (error.context.status !== 404) {
+          this.settings.onNotice({ node: node.address, error });
+        }
+        attempts.push({ node: node.address, reason: error instanceof Error ? error.message : String(error) });
+        errors.push(error);
+      }
+    }
+    throw this.failure(attempts, errors);
+  }
+  /** Opens a stream. The node has as long for its first bytes as for any answer. */
+  async openNode(node, path2, signal) {
+    await this.check(node, signal);
+    if (!this.canStream) {
+      throw problem(node.address, { status: 404, retryAfter: null }, { detail: "this fetch has no streams" });
+    }
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
+    try {
+      const { reader, ...opened } = await this.openStream(this.urlOf(node.address) + this.known.omitting(path2), anySignal(signal, late.signal)).catch((error) => Promise.reject(this.withoutUrl(node.address, error)));
+      if (opened.status === 200 && reader !== void 0) {
+        return reader;
+      }
+      await reader?.cancel();
+      throw problem(node.address, opened, void 0);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+  async openStream(url, signal) {
+    if (this.isNative()) {
+      return openNatively(url, signal);
+    }
+    const response = await fetchFresh(this.settings, url, { headers: { accept: "text/event-stream" }, signal });
+    return { status: response.status, retryAfter: response.headers.get("retry-after"), reader: streamOf(response)?.getReader() };
+  }
+  /** Reports whether `node:http` can stand in for `fetch`. A program can change that at any time. */
+  isNative() {
+    return !this.settings.hasFetch && hasPlainFetch();
+  }
+  /** Checks once that a node is of the network. A check that could not be made is made again. */
+  async check(node, signal) {
+    if (node.checked === void 0) {
+      node.checked = this.askNetwork(node);
+      node.checked.catch(() => {
+        node.checked = void 0;
+      });
+    }
+    await abortable(node.checked, signal);
+  }
+  urlOf(address2) {
+    return this.settings.urls.get(address2);
+  }
+  /** Returns the error of a request without the path of the node's URL. Its cause and its other members can have that too. */
+  withoutUrl(address2, error) {
+    const url = this.urlOf(address2);
+    if (url === address2 || isParadoxError(error)) {
+      return error;
+    }
+    const { name = "Error", message = String(error) } = Object(error);
+    return Object.assign(new Error(this.withoutPath(address2, message)), { name });
+  }
+  /** Returns a text without the path of a node's URL. */
+  withoutPath(address2, text3) {
+    const url = this.urlOf(address2);
+    return url === address2 ? text3 : text3.replaceAll(new URL(url).pathname, "/…");
+  }
+  async exchange(address2, q, milliseconds2) {
+    const exchange = this.settings.exchange ?? (this.isNative() ? exchangeOver(builtIn) : void 0);
+    if (exchange !== void 0) {
+      return exchange(this.urlOf(address2) + q.path, q, { milliseconds: milliseconds2, bytes: longestAnswer });
+    }
+    const init = { signal: anySignal(q.signal, timeoutSignal(milliseconds2)) };
+    if (q.body !== void 0) {
+      init.method = "POST";
+      init.body = q.body.slice();
+      init.headers = { "content-type": q.contentType ?? "application/cbor" };
+    }
+    const response = await fetchFresh(this.settings, this.urlOf(address2) + q.path, init);
+    if (response.status === 200) {
+      this.canStream = streamOf(response) !== void 0;
+    }
+    const { status, headers } = response;
+    return { status, retryAfter: headers.get("retry-after"), isBehind: headers.get(behindHeader) === "true", text: await readText2(address2, q.path, response) };
+  }
+  async fetchJson(address2, q, wait = this.settings.answerTimeout) {
+    const { clock } = this.settings;
+    const node = this.nodes.find((n) => n.address === address2);
+    const lateFrom = clock.now() + wait - timerSlack;
+    const response = await this.exchange(address2, { ...q, path: this.known.omitting(q.path) }, wait).catch((error) => {
+      if (clock.now() >= lateFrom) {
+        node.lateAt = clock.now();
+      }
+      throw q.signal?.aborted ? error : this.withoutUrl(address2, error);
+    });
+    if (response.status < 500) {
+      node.heardAt = clock.now();
+    }
+    if (busyStatuses.includes(response.status)) {
+      node.lateAt = clock.now();
+    }
+    let value;
+    try {
+      value = JSON.parse(response.text);
+    } catch {
+      value = void 0;
+    }
+    const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
+    const limited = response.status === 429 && value?.results === void 0;
+    if (!good || limited) {
+      const told = Object.entries(typeof value === "object" && !Array.isArray(value) ? value ?? {} : {}).map(([name, v]) => [name, typeof v === "string" ? this.withoutPath(address2, v) : v]);
+      throw problem(address2, response, Object.fromEntries(told));
+    }
+    if (value === void 0) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: address2, path: q.path, detail: "it is not JSON" });
+    }
+    return new Answer(address2, q.path, value, response.isBehind);
+  }
+};
+function slowError(nodes) {
+  const attempts = nodes.map((node) => ({ node, reason: "its second opinion is late; repeat the call, or raise answerTimeout" }));
+  return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts });
+}
+function retryAfterOf(error) {
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.reason === "searching") {
+    return searchPause;
+  }
+  const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
+  return limited ? Math.max(error.context.retryAfter, 1) * 1e3 : Infinity;
+}
+function sameNetwork(settings, a) {
+  const { network } = settings;
+  const age = a.object("max_age");
+  const pairs = [
+    ["name", network.name, a.text("name")],
+    ["hash", network.hash, a.text("hash")],
+    ["max_age", `${network.maxAge.default} ${network.maxAge.ask} ${network.maxAge.session}`, `${age.number("default")} ${age.number("ask")} ${age.number("session")}`]
+  ];
+  for (const [field2, expected, actual] of pairs) {
+    if (expected !== actual) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__WRONG_NETWORK, { node: a.node, field: field2, expected, actual });
+    }
+  }
+}
+
 // packages/client/dist/reports.js
 var hints = /* @__PURE__ */ new Map([
   ["session_volume", "session_over"],
@@ -8688,6 +9078,7 @@ var Nonces = class {
   sent = /* @__PURE__ */ new Map();
   // By key and nonce, when the refused reference expires that was last seen to hold it. A lone call does not read those again.
   refused = /* @__PURE__ */ new Map();
+  gathering;
   calls = 0;
   /** `active` has the references that a call is working on. */
   constructor(settings, nodes, time, active = /* @__PURE__ */ new Set()) {
@@ -8695,13 +9086,19 @@ var Nonces = class {
     this.nodes = nodes;
     this.time = time;
     this.active = active;
+    this.gathering = new Gathering(settings, nodes.crowd);
   }
   /** Calls `keep` with the lowest free nonce. `keep` must store or note the draft that holds it. */
-  take(from, signer, keep, signal, plan) {
+  async take(from, signer, keep, signal, plan) {
     const name = `${from} ${signer}`;
     const call = ++this.calls;
     this.nodes.turnTo(from);
-    return this.lock.run(signal === void 0 ? name : `${name} brief`, async () => {
+    const isPlain2 = plan?.kind === "pay" && plan.check === void 0;
+    const gathered = isPlain2 ? this.gathering.join(signal) : void 0;
+    if (gathered !== void 0) {
+      await gathered;
+    }
+    const { held } = await this.lock.run(signal === void 0 ? name : `${name} brief`, async () => {
       let window = this.windows.get(name);
       if (window === void 0 || window.calls < call || window.isShort || window.isHasty && signal === void 0) {
         const isLone = call === this.calls && plan?.kind === "pay" && this.settings.shared === void 0;
@@ -8726,8 +9123,12 @@ var Nonces = class {
       if (nonce === void 0) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
-      return this.hold(name, window, nonce, keep);
+      const held2 = this.hold(name, window, nonce, keep);
+      const ended = held2.catch(() => void 0);
+      await (isPlain2 && this.settings.store.isBuiltIn ? void 0 : ended);
+      return { held: held2 };
     }, signal);
+    return held;
   }
   /** Does for an intent that brings its own nonce what `take` does before a key's first signature. */
   async admit(plan, signal) {
@@ -8770,14 +9171,15 @@ var Nonces = class {
   async hold(name, window, nonce, keep) {
     const { turns } = this.settings;
     const slot = `${name} ${nonce}`;
+    window.free.splice(window.free.indexOf(nonce), 1);
     try {
       await (window.shared?.vacate(nonce) ?? this.markYielded(window.claims.get(nonce) ?? []));
       const kept = await keep(nonce);
-      window.free.splice(window.free.indexOf(nonce), 1);
       turns.use(slot);
       return kept;
     } catch (error) {
       turns.use(slot, window.uses);
+      window.free.splice(window.free.filter((other) => other < nonce).length, 0, nonce);
       if (isOvertaken(error)) {
         this.windows.set(name, { ...window, calls: 0 });
       }
@@ -11448,10 +11850,12 @@ var Sender = class {
   settings;
   nodes;
   queue = [];
+  gathering;
   busy = 0;
   constructor(settings, nodes) {
     this.settings = settings;
     this.nodes = nodes;
+    this.gathering = new Gathering(settings, nodes.crowd);
   }
   /** Sends an intent until a node has it. It throws REFUSED or UNCERTAIN otherwise. */
   async send(signed, signal, record) {
@@ -11460,10 +11864,13 @@ var Sender = class {
     return sendPatiently(this.settings, () => this.sendOnce(id, signed, record, signal), signal);
   }
   async sendOnce(id, signed, record, signal) {
+    const gathered = signed.kind === "pay" ? this.gathering.join() : void 0;
     const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, wish: record ? nameOf2(record) : "", signal, resolve, reject }));
     taken.catch(() => void 0);
-    if (this.busy < lanes) {
-      void this.runLane();
+    if (gathered === void 0) {
+      this.startLane();
+    } else {
+      void gathered.then(() => this.startLane());
     }
     try {
       const answer = await abortable(taken, signal);
@@ -11498,6 +11905,11 @@ var Sender = class {
     }
     all.filter((_, n) => out[n].state !== void 0).forEach((taken) => this.noteGiven(taken));
     return out;
+  }
+  startLane() {
+    if (this.busy < lanes) {
+      void this.runLane();
+    }
   }
   async runLane() {
     this.busy++;
@@ -13187,6 +13599,12 @@ function gist(status) {
   const why = status.state === "pending" ? status.why?.code : void 0;
   return JSON.stringify([status.state, why, isStalled(status), "accepted" in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void, status.successor]);
 }
+function groupOf(status, skipsSteps) {
+  const { state, confirmed, progress } = status;
+  const height = "accepted" in status ? status.accepted.height : confirmed?.height ?? progress?.height;
+  const step = skipsSteps ? [state === "accepted" ? "pending" : state] : [state, progress?.step, confirmed !== void 0];
+  return [...step, height, state === "pending" && status.why?.code, isStalled(status), status.void?.height, status.void?.generation].join();
+}
 var Follower = class {
   settings;
   nodes;
@@ -13222,7 +13640,8 @@ var Follower = class {
   async waitFor(id, state, signal, exact = false) {
     const confirms = state === "confirmed";
     let voided = false;
-    for await (const status of this.follow(id, { signal, exact, patient: true, wait: confirms && this.settings.file.params.slice_ms !== void 0 })) {
+    const wait = confirms && this.settings.file.params.slice_ms !== void 0;
+    for await (const status of this.follow(id, { signal, exact, patient: true, wait, skipsSteps: state === "settled" })) {
       voided ||= status.voided === true;
       if (status.state === "dropped") {
         throw await this.outbox.dropError(status, signal);
@@ -13239,9 +13658,22 @@ var Follower = class {
     throw new Error(`unreachable: the iteration over ${id} ended by itself`);
   }
   /** Yields each look at an intent. A signal ends it; that is no failure. */
-  async *looks(id, { signal, members = false, wait = false, exact = false, patient }) {
+  async *looks(id, options) {
+    this.nodes.crowd.size++;
+    try {
+      yield* this.poll(id, options);
+    } finally {
+      this.nodes.crowd.size--;
+    }
+  }
+  get canListen() {
+    return this.streams < mostStreams && !this.nodes.crowd.isCrowded;
+  }
+  async *poll(id, { signal, members = false, wait = false, exact = false, patient, skipsSteps = false }) {
+    const { clock, pollInterval } = this.settings;
+    const { crowd } = this.nodes;
     let streamFrom = 1;
-    const given = patient && !wait && this.streams < mostStreams ? this.nodes.justGiven(id) : void 0;
+    const given = patient && !wait && this.canListen ? this.nodes.justGiven(id) : void 0;
     if (given?.kind === "pay") {
       yield* this.listen(id, members, given, signal);
       streamFrom += patience3;
@@ -13249,10 +13681,15 @@ var Follower = class {
     let final = false;
     let share;
     let latest;
+    let group = "";
+    let compared = clock.now();
     for (let polls = 1; !signal?.aborted; polls++) {
+      const asksAll = crowd.isCrowded ? polls > 1 && clock.now() >= compared + everyNode * pollInterval : polls % everyNode === 0;
+      compared = asksAll ? clock.now() : compared;
       let status;
       try {
-        const options = { ...polls % everyNode === 0 && { all: true, final, share }, members, wait, latest, glance: new Glance(this.settings, signal) };
+        const manner = { members, wait: wait && (polls === 1 || !crowd.isCrowded), isPatient: true };
+        const options = { ...asksAll && { all: true, final, share }, ...manner, latest, glance: new Glance(this.settings, signal) };
         status = await (exact ? fetchStatus : fetchOffer)(this.settings, this.nodes, id, signal, options);
         latest = status.successor && status.intent;
         final ||= "accepted" in status || status.confirmed !== void 0;
@@ -13264,21 +13701,26 @@ var Follower = class {
         if (this.nodes.order().length === 0) {
           throw error;
         }
-        const now = this.settings.clock.now();
+        const now = clock.now();
         if (isUnreadable(error) && this.nodes.states().every((n) => n.banned || n.restsUntil <= now)) {
           throw error;
         }
         this.settings.onNotice({ node: "", error: error instanceof Error ? error : new Error(String(error)) });
       }
       if (status !== void 0) {
+        const next = groupOf(status, skipsSteps);
+        if (next !== group) {
+          crowd.wake(group);
+          group = next;
+        }
         yield status;
       }
-      if (!wait && !status?.successor && polls >= streamFrom && (status?.state === "pending" || status?.state === "accepted") && this.streams < mostStreams) {
+      if (!wait && !status?.successor && polls >= streamFrom && (status?.state === "pending" || status?.state === "accepted") && this.canListen) {
         yield* this.listen(id, members, share, signal);
         streamFrom = polls + patience3;
       }
       try {
-        await this.settings.clock.sleep(this.settings.pollInterval, signal);
+        await crowd.pause(group, signal);
       } catch {
         return;
       }
@@ -13625,6 +14067,7 @@ var NetworkTime = class {
   settings;
   nodes;
   read;
+  sharing;
   constructor(settings, nodes) {
     this.settings = settings;
     this.nodes = nodes;
@@ -13647,24 +14090,31 @@ var NetworkTime = class {
    * an error, or with `correctClock` the median of the nodes' clocks is taken.
    */
   async now(signal) {
-    const { clock, correctClock } = this.settings;
+    const { clock } = this.settings;
     if (this.read === void 0 || Math.abs(clock.now() - this.read.at) > holds) {
-      const readings = await this.compare(signal, (seconds4) => Math.abs(seconds4) <= tolerated);
-      const sorted = [...readings].sort((a, b) => a.seconds - b.seconds);
-      const nearest = [...readings].sort((a, b) => Math.abs(a.seconds) - Math.abs(b.seconds))[0];
-      let offset = 0;
-      if (Math.abs(nearest.seconds) > tolerated) {
-        const skew = new ParadoxError(PARADOX_ERROR__CLIENT__CLOCK_SKEW, { node: nearest.node, seconds: nearest.seconds, tolerated });
-        if (!correctClock) {
-          throw skew;
-        }
-        this.settings.onNotice({ node: nearest.node, error: skew });
-        offset = sorted[Math.floor(sorted.length / 2)].seconds;
-      }
-      this.read = { at: clock.now(), offset };
-      this.nodes.clockOffset = offset;
+      throwIfAborted2(signal);
+      await (this.nodes.crowd.isCrowded ? abortable(this.sharing ??= this.refresh().finally(() => {
+        this.sharing = void 0;
+      }), signal) : this.refresh(signal));
     }
     return BigInt(Math.floor(clock.now() / 1e3 + this.read.offset));
+  }
+  async refresh(signal) {
+    const { clock, correctClock } = this.settings;
+    const readings = await this.compare(signal, (seconds4) => Math.abs(seconds4) <= tolerated);
+    const sorted = [...readings].sort((a, b) => a.seconds - b.seconds);
+    const nearest = [...readings].sort((a, b) => Math.abs(a.seconds) - Math.abs(b.seconds))[0];
+    let offset = 0;
+    if (Math.abs(nearest.seconds) > tolerated) {
+      const skew = new ParadoxError(PARADOX_ERROR__CLIENT__CLOCK_SKEW, { node: nearest.node, seconds: nearest.seconds, tolerated });
+      if (!correctClock) {
+        throw skew;
+      }
+      this.settings.onNotice({ node: nearest.node, error: skew });
+      offset = sorted[Math.floor(sorted.length / 2)].seconds;
+    }
+    this.read = { at: clock.now(), offset };
+    this.nodes.clockOffset = offset;
   }
 };
 
@@ -14274,6 +14724,7 @@ var Call = class {
 
 // packages/client/dist/wishes.js
 var restartWait = 1e3;
+var maxResumed = 64;
 var Wishes = class {
   settings;
   nodes;
@@ -14328,15 +14779,17 @@ var Wishes = class {
     const sent = [];
     const outages = [];
     const forProcess = anySignal(signal, timeoutSignal(restartWait));
-    for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.active())).filter(isUnsent)) {
-      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause) => {
+    const records = (await (shared?.open(await this.time.now(signal)) ?? store.active())).filter(isUnsent);
+    for (const round of roundsOf(records)) {
+      const now = await this.time.now(signal);
+      sent.push(...await Promise.all(round.map(({ reference }) => this.resume(reference, now, { forCall: signal, forProcess }).catch(unlessOvertaken).catch((cause) => {
         throwIfAborted2(signal);
         if (isVerdict(cause)) {
           onWarning({ node: "", error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
         } else {
           outages.push(cause);
         }
-      });
+      }))));
     }
     if (outages.length > 0) {
       throw outages[0];
@@ -14521,6 +14974,20 @@ var Wishes = class {
   }
 };
 var isUnsent = (record) => record.sig !== void 0 && !record.known;
+function roundsOf(records) {
+  const rounds = [];
+  let payments = [];
+  for (const record of records) {
+    const isPayment = record.wish.startsWith("pay ");
+    if (isPayment && payments.length > 0 && payments.length < maxResumed) {
+      payments.push(record);
+    } else {
+      rounds.push([record]);
+      payments = isPayment ? rounds.at(-1) : [];
+    }
+  }
+  return rounds;
+}
 
 // packages/client/dist/client.js
 function createParadoxClient(config) {
@@ -14543,6 +15010,7 @@ function createParadoxClient(config) {
     return id;
   };
   const follower = new Follower(settings, nodes, wishes);
+  const arrivals = new Arrivals(settings, nodes);
   const intents = new Intents(settings, nodes, time, wishes, follower);
   const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, setBudget, revokeSession } = intents;
@@ -14613,10 +15081,10 @@ function createParadoxClient(config) {
         const update = "Then get the new file with `paradox network update`";
         throw invalid3(`the network file has no shares yet. ${amendAdvice}. ${update}`);
       }
-      return { ...request, link: formatRequestLink(network, page, request), paid: (options) => waitForPayment(settings, nodes, request, options) };
+      return { ...request, link: formatRequestLink(network, page, request), paid: (options) => waitForPayment(settings, nodes, arrivals, request, options) };
     },
     findPayment: (request, options) => findPayment(settings, nodes, request, options),
-    waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options),
+    waitForPayment: (request, options) => waitForPayment(settings, nodes, arrivals, request, options),
     readWebhook: (call) => readWebhook(network, call, settings.clock.now()),
     refund: (payment, options) => refund(refunder, payment, options),
     refunds: (payment, options) => findRefunds(settings, nodes, paidTo(payment, options?.from), options?.signal),
@@ -14994,7 +15462,7 @@ async function findApproval({ settings, nodes, signal }, { key, to }) {
     ids.push(...page.objects("history").map((row) => row.id("id")));
   }
   for (const id of ids.reverse()) {
-    const status = await fetchStatus(settings, nodes, id, signal, { final: true }).catch(keepUnreadable);
+    const status = await fetchStatus(settings, nodes, id, signal, { final: true, isPatient: true }).catch(keepUnreadable);
     if (isUnreadable(status) || status.state !== "settled") {
       continue;
     }

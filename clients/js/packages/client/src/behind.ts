@@ -1,7 +1,7 @@
 // What a history has is believed even if its node is behind, and what it lacks proves nothing (docs/reference/history.md).
+import { problem } from './exchange.js';
 import type { Question } from './exchange.js';
 import type { Answer } from './json.js';
-import { problem } from './nodes.js';
 import type { Nodes } from './nodes.js';
 
 /** Returns the error of a search that has found nothing at a node that is behind. It is that of a node which is catching up. */

@@ -1,15 +1,16 @@
 import {
   PARADOX_ERROR__CLIENT__NODES_DISAGREE, ParadoxError, checkLeast, createEpochVerifier, decodeHeader, encodeHex, parseEpochs,
 } from '@phantom-paradox/core';
-import type { Certificate, Committee, EpochVerifier, Header, Receipt } from '@phantom-paradox/core';
+import type { Certificate, Committee, EpochVerifier, Header, Receipt, Slice } from '@phantom-paradox/core';
 
+import { Certificates } from './certificates.js';
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 
 // How far an intent's time may be after that of its height, in seconds.
 const createdAhead = 30n;
 // The paths whose answers can have a receipt or a confirmation.
-const hasProofs = /^\/api\/(intents[/?]|rounds\/\d+\/proof\/)/;
+const hasProofs = /^\/api\/(intents[/?]|statuses|rounds\/\d+\/proof\/)/;
 
 const copy = (c: Certificate): Certificate => ({ ...c, body: c.body.slice(), signatures: c.signatures.map((s) => ({ ...s })) });
 
@@ -26,8 +27,8 @@ export class Committees {
   /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
   private fork: Error | undefined;
   readonly verifier: EpochVerifier;
-  /** The latest receipt that has verified, with its JSON. A stream shows it when the intent is accepted, and again when it has settled. */
-  lastReceipt: { readonly json: string; readonly receipt: Receipt; readonly header: Header } | undefined;
+  readonly receipts: Certificates<Header> = new Certificates('receipt');
+  readonly confirmations: Certificates<Slice> = new Certificates('confirmation');
 
   constructor(private readonly settings: Settings) {
     this.verifier = createEpochVerifier(settings.file, settings.verify, settings.network.hash);

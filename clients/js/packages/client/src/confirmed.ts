@@ -39,13 +39,16 @@ export async function readConfirmed(settings: Settings, nodes: Nodes, a: Answer,
   const now = settings.clock.now() / 1000;
   let confirmation: Confirmation | undefined;
   try {
-    confirmation = committees.complete(a.raw('confirmed'), parseConfirmation);
+    const value = a.raw('confirmed');
+    const { proof, body: slice } = committees.confirmations.verify(value, () => {
+      confirmation = committees.complete(value, parseConfirmation);
+      const options = { least: settings.least, verify: settings.verify, hash: settings.network.hash, epochVerifier: committees.verifier };
+      return { proof: confirmation, body: verifyConfirmation(settings.file, confirmation, options) };
+    });
+    confirmation = proof;
     if (confirmation.id !== id) {
       throw new Error(`its proof is that of ${confirmation.id}`);
     }
-    const slice = verifyConfirmation(settings.file, confirmation, {
-      least: settings.least, verify: settings.verify, hash: settings.network.hash, epochVerifier: committees.verifier,
-    });
 
     // The fault may be that of this machine's clock, so the node is not banned.
     if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {

@@ -6,7 +6,7 @@ const decimal = /^(0|[1-9][0-9]{0,19})$/;
 
 /** An Answer takes the members of a node's JSON by name and names the node where one is not of its shape. */
 export class Answer {
-  private readonly members: Readonly<Record<string, unknown>>;
+  readonly members: Readonly<Record<string, unknown>>;
 
   constructor(
     readonly node: string,

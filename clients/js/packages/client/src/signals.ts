@@ -47,15 +47,23 @@ export function anySignal(...signals: readonly (AbortSignal | undefined)[]): Abo
   return joined.signal;
 }
 
+// A signal compares each new listener with all others, so the waits that share a signal share one listener too.
+const listening = /* @__PURE__ */ new WeakMap<AbortSignal, { readonly stops: Set<() => void>; readonly onAbort: () => void }>();
+
 /** Waits for a promise that others share, and gives up alone. */
 export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T> {
   if (signal === undefined) {
     return promise;
   }
   throwIfAborted(signal);
+
+  const { stops, onAbort } = listening.get(signal) ?? { stops: new Set<() => void>(), onAbort: (): void => stops.forEach((stop) => stop()) };
+  listening.set(signal, { stops, onAbort });
   return new Promise((resolve, reject) => {
     const stop = (): void => reject(reasonOf(signal));
-    signal.addEventListener('abort', stop, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', stop));
+    if (stops.add(stop).size === 1) {
+      signal.addEventListener('abort', onAbort, { once: true });
+    }
+    promise.then(resolve, reject).finally(() => stops.delete(stop) && stops.size === 0 && signal.removeEventListener('abort', onAbort));
   });
 }

@@ -95,6 +95,8 @@ export interface LookOptions {
   readonly heard?: IntentStatus[] | undefined;
   readonly members?: boolean;
   readonly wait?: boolean;
+  /** The caller can wait a moment for others, if the client has many waits. */
+  readonly isPatient?: boolean;
 }
 
 /**
@@ -103,7 +105,9 @@ export interface LookOptions {
  */
 export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId, signal?: AbortSignal, options: LookOptions = {}): Promise<IntentStatus> {
   const { wait, members } = options;
-  const question = { path: `/api/intents/${id}${wait ? '?wait=confirmed' : members ? '?members=true' : ''}`, signal, accept: [404] };
+  const query = wait ? '?wait=confirmed' : members ? '?members=true' : '';
+  const listed = query === '' && { statusOf: id, isPatient: options.isPatient === true && nodes.crowd.isCrowded };
+  const question = { path: `/api/intents/${id}${query}`, signal, accept: [404], ...listed };
   let unreadable: Unreadable | undefined;
   const read = async (a: Answer): Promise<IntentStatus> => {
     unreadable ??= unreadableIn(settings.network, a, id);
@@ -313,11 +317,11 @@ function proven(
   let receipt: Receipt | undefined;
   let header: Header;
   try {
-    const json = JSON.stringify(value);
-    const last = committees.lastReceipt?.json === json ? committees.lastReceipt : undefined;
-    receipt = last?.receipt ?? committees.complete(value, parseReceipt);
-    header = last?.header ?? verifyReceipt(settings.file, receipt, { least: settings.least, epochVerifier: committees.verifier, hash: settings.network.hash });
-    committees.lastReceipt = { json, receipt, header };
+    ({ proof: receipt, body: header } = committees.receipts.verify(value, () => {
+      receipt = committees.complete(value, parseReceipt);
+      const options = { least: settings.least, epochVerifier: committees.verifier, hash: settings.network.hash };
+      return { proof: receipt, body: verifyReceipt(settings.file, receipt, options) };
+    }));
     committees.admitReceipt(receipt.epochs, header, committees.hasEnded(header.epoch) ? created() : undefined);
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);

@@ -32,12 +32,12 @@ export const network = networkOf(file);
 export const mint = file.mints[0];
 
 /** A receipt of an id in a height, as the API has it, signed by the members at these places. */
-export function receiptOf (id, height, places = [0, 1, 2, 3], time = 1_800_000_000) {
+export function receiptOf (id, height, places = [0, 1, 2, 3], time = 1_800_000_000, leaves = [acceptedLeaf(id)]) {
   const leaf = acceptedLeaf(id);
   const zero = '0'.repeat(64);
   const body = encodeHeader({
     network: networkHash(file), epoch: 0, height: BigInt(height), generation: 0, time: BigInt(time), view: 0, leader: file.members[0].key,
-    vrfOutput: zero, vrfProof: '', previous: zero, batch: batchOf(height), count: 1n, bytes: 400n, outcomeRoot: encodeHex(merkleRoot([leaf])),
+    vrfOutput: zero, vrfProof: '', previous: zero, batch: batchOf(height), count: 1n, bytes: 400n, outcomeRoot: encodeHex(merkleRoot(leaves)),
     stateDigest: zero, cutNumber: 0n, cutHash: zero, settlementHead: zero,
   });
   const message = commitMessage(networkHash(file), { epoch: 0, height: BigInt(height), generation: 0 }, 0, headerDigest(body));
@@ -45,6 +45,20 @@ export function receiptOf (id, height, places = [0, 1, 2, 3], time = 1_800_000_0
     id, height, leaf: encodeHex(leaf), index: 0, size: 1, path: [], header_body: encodeHex(body),
     certificate: { view: 0, signatures: places.map((k) => ({ member: file.members[k].key, sig: signatureFromBytes(ed25519.sign(message, memberSeeds[k])) })) },
   };
+}
+
+/** The receipts of several ids in one height. */
+export function receiptsOf (ids, height) {
+  const leaves = ids.map(acceptedLeaf);
+  const shared = receiptOf(ids[0], height, undefined, undefined, leaves);
+  const pathsOf = (some) => {
+    if (some.length === 1) return [[]];
+    const halves = [some.slice(0, 2 ** Math.floor(Math.log2(some.length - 1)))];
+    halves.push(some.slice(halves[0].length));
+    const roots = halves.map((half) => encodeHex(merkleRoot(half)));
+    return halves.flatMap((half, k) => pathsOf(half).map((path) => [...path, roots[1 - k]]));
+  };
+  return pathsOf(leaves).map((path, index) => ({ ...shared, id: ids[index], leaf: encodeHex(leaves[index]), index, size: ids.length, path }));
 }
 
 export const batchOf = (height) => blockCid(new TextEncoder().encode(`batch ${height}`));

@@ -51,6 +51,15 @@ export function acceptedLeaf(id: IntentId): Uint8Array {
 
 /** Gives the fault of a proof that does not lead from its leaf to the root; undefined if it does. */
 export function proofFault(proof: Proof, root: Uint8Array): string | undefined {
+  const hash = rootOf(proof);
+  if (typeof hash === 'string') {
+    return hash;
+  }
+  return compareBytes(hash, root) === 0 ? undefined : `it leads to ${encodeHex(hash)}, not ${encodeHex(root)}`;
+}
+
+/** Returns the root to which a proof leads, or its fault. */
+function rootOf(proof: Proof): Uint8Array | string {
   if (proof.index < 0 || proof.index >= proof.size) {
     return `leaf ${proof.index} of ${proof.size}`;
   }
@@ -66,10 +75,7 @@ export function proofFault(proof: Proof, root: Uint8Array): string | undefined {
     }
     hash = at % 2 === 1 ? nodeHash(sibling, hash) : nodeHash(hash, sibling);
   }
-  if (used < proof.path.length) {
-    return 'the path is too long';
-  }
-  return compareBytes(hash, root) === 0 ? undefined : `it leads to ${encodeHex(hash)}, not ${encodeHex(root)}`;
+  return used < proof.path.length ? 'the path is too long' : hash;
 }
 
 /** The root of a Merkle tree of RFC 6962 over leaf data. */
@@ -177,20 +183,38 @@ export function parseReceipt(value: unknown): Receipt {
   return parseProof(value, 'header_body', headerCopies);
 }
 
+/** Reads the part of a receipt or a confirmation that is its intent's own. */
+function parseOwnPart(r: Json, hasLeaf: boolean): Pick<Receipt, 'id' | 'proof'> {
+  const id = parseIntentId(text(r['id'], 'id'));
+  const proof = {
+    leaf: hasLeaf ? hex(r['leaf'], 'leaf', longestLeaf) : acceptedLeaf(id),
+    index: whole(r['index'], 'index'),
+    size: whole(r['size'], 'size'),
+    path: list(r['path'], 'path', longestPath).map((p) => decodeHex(text(p, 'path'), 32)),
+  };
+  return { id, proof };
+}
+
+/**
+ * Takes a verified receipt or confirmation, and returns a reader for the other ones of its height or slice. That checks
+ * an intent's own path, and gives the proof the known certificates. It returns nothing if the path does not hold.
+ */
+export function createSiblingReader(known: Receipt, kind: 'receipt' | 'confirmation'): (value: unknown) => Receipt | undefined {
+  const root = rootOf(known.proof);
+  return (value) => {
+    const { id, proof } = parseOwnPart(object(value, 'receipt'), kind === 'receipt');
+    const holds = typeof root !== 'string' && compareBytes(proof.leaf, acceptedLeaf(id)) === 0 && proofFault(proof, root) === undefined;
+    return holds ? { ...known, id, proof } : undefined;
+  };
+}
+
 /** Reads a receipt or, by the name of its body, a confirmation, whose leaf follows from its id. */
 export function parseProof(
   value: unknown, body: 'header_body' | 'slice_body', copiesOf: (body: Uint8Array) => Fields,
 ): Receipt {
   const r = object(value, 'receipt');
-  const id = parseIntentId(text(r['id'], 'id'));
   const proof = {
-    id,
-    proof: {
-      leaf: body === 'slice_body' ? acceptedLeaf(id) : hex(r['leaf'], 'leaf', longestLeaf),
-      index: whole(r['index'], 'index'),
-      size: whole(r['size'], 'size'),
-      path: list(r['path'], 'path', longestPath).map((p) => decodeHex(text(p, 'path'), 32)),
-    },
+    ...parseOwnPart(r, body === 'header_body'),
     certificate: parseCertificate(r, body),
     epochs: parseEpochs(r['epochs'] ?? []),
   };
@@ -205,7 +229,7 @@ export function parseProof(
   const { differing } = compareCopies(r, signed);
   if (differing.length > 0) {
     const detail = `it has been altered: what was signed differs from ${fieldPhrase(differing)}`;
-    throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id, detail });
+    throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id: proof.id, detail });
   }
   return proof;
 }

@@ -1,0 +1,213 @@
+// A client with many waits: what it shares between them, and what a node cannot gain from that.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
+import { PARADOX_ERROR__CLIENT__DROPPED } from '@phantom-paradox/core';
+
+import { FakeNode, batchOf, file, json, mint, problem, receiptsOf, signerOf } from './fake.js';
+import { inVirtualTime } from './lives/time.js';
+
+const [alice, shop] = [signerOf('alice'), signerOf('shop').address];
+
+/** A node with the route for lists. `alter` can change each of its answers there. */
+class ListingNode extends FakeNode {
+  alter = json;
+  rows = [];
+
+  async handle (path, init) {
+    await this.clock.sleep(5);
+    if (!path.startsWith('/api/statuses')) return super.handle(path, init);
+
+    this.requests.push(path);
+    const heights = [];
+    const statuses = await Promise.all(JSON.parse(new TextDecoder().decode(init.body)).ids.map(async (id) => {
+      const status = await this.status(id).json();
+      if (status.state === undefined) return { problem: status };
+      if (status.accepted === undefined) return { status };
+
+      const { settled, accepted: { proof: { header_body, certificate, ...proof }, ...accepted }, ...rest } = status;
+      const known = heights.findIndex((h) => h.proof.header_body === header_body);
+      const height = known < 0 ? heights.push({ proof: { header_body, certificate }, settled }) - 1 : known;
+      return { status: { ...rest, accepted: { ...accepted, proof } }, height };
+    }));
+    return this.alter({ statuses, heights, slices: [] });
+  }
+
+  wallet () {
+    const memo = new URL(this.requests.at(-1), 'http://node').searchParams.get('memo');
+    return json({ history: this.rows.filter((row) => memo === null || row.memo === memo) });
+  }
+
+  /** Settles intents in one height. */
+  settleAll (ids, height) {
+    receiptsOf(ids, height).forEach((proof, k) => {
+      this.states.set(ids[k], { state: 'settled', accepted: { batch: batchOf(height), height, proof }, settled: { slot: 9, transactions: [] } });
+      this.rows.unshift({ id: ids[k], kind: 'pay', direction: 'in', state: 'settled', height, memo: this.intents.get(ids[k]).memo });
+    });
+  }
+
+  count (pattern) { return this.requests.filter((path) => pattern.test(path)).length; }
+}
+
+/** Returns a client of some nodes that share their intents. */
+function stage (clock, count = 1, store = createMemoryStore()) {
+  const nodes = Array.from({ length: count }, () => new ListingNode(clock));
+  nodes.forEach((node) => Object.assign(node, { intents: nodes[0].intents, states: nodes[0].states }));
+  const fetch = async (input, init = {}) => {
+    const { hostname, pathname, search } = new URL(input);
+    return nodes[Number(hostname[1])].handle(pathname + search, init);
+  };
+  const connect = () => createParadoxClient({ nodes: nodes.map((_, k) => `http://n${k}.test`), network: file, store, fetch, clock, onNotice: () => {} });
+  const client = connect();
+  const pay = (k) => client.pay({ signer: alice, to: shop, mint: mint.symbol, amount: '1', reference: `prize ${k}`, memo: `order ${k}` });
+  const payAll = async (length) => (await Promise.all(Array.from({ length }, (_, k) => pay(k)))).map(({ id }) => id);
+  return { nodes, node: nodes[0], client, connect, pay, payAll };
+}
+
+test('a steady stream of payments that wait for their height takes at most 0.2 requests each', () => inVirtualTime(async (clock) => {
+  const { node, client, pay } = stage(clock);
+  const waits = [];
+  const stream = async (payments) => {
+    for (let k = 0; k < payments; k++, await clock.sleep(10)) waits.push(pay(waits.length).then((sent) => client.waitFor(sent, 'settled')));
+  };
+
+  await stream(50);
+  node.requests.length = 0;
+  await stream(300);
+  await clock.sleep(1000);
+  node.settleAll([...node.intents.keys()], 3);
+  const settledAt = clock.now();
+
+  assert.equal(new Set((await Promise.all(waits)).map(({ id }) => id)).size, 350);
+  assert.ok(node.requests.length <= 60, `want at most 60 requests, got ${node.requests.length}`);
+  assert.ok(clock.now() - settledAt < 1500, `want all waits to end within 1,500 ms, got ${clock.now() - settledAt}`);
+}));
+
+test('one wait after the other ends at a node without the route, and so do many at once', () => inVirtualTime(async (clock) => {
+  const { node, client, payAll } = stage(clock);
+  node.alter = () => problem(404, 'not_found');
+  const ids = await payAll(20);
+  node.settleAll(ids, 3);
+
+  await client.waitFor(ids[0], 'settled');
+  assert.equal(node.count(/statuses/), 0, 'lists of a lone wait');
+  await Promise.all(ids.map((id) => client.waitFor(id, 'settled')));
+  assert.equal(node.count(/statuses/), 1, 'lists of many waits');
+}));
+
+test('a payment that is dropped, or that settles alone, is found although the others of its group go on waiting', () => inVirtualTime(async (clock) => {
+  const { node, client, payAll } = stage(clock);
+  const ids = await payAll(20);
+  const stop = new AbortController();
+  const waits = ids.map((id) => client.waitFor(id, 'settled', { signal: stop.signal }).then(({ state }) => state, ({ code }) => code));
+  await clock.sleep(2000);
+
+  node.states.set(ids[7], { state: 'dropped', dropped: { code: 'cancelled' } });
+  assert.equal(await waits[7], PARADOX_ERROR__CLIENT__DROPPED);
+  node.settleAll([ids[13]], 3);
+  assert.equal(await waits[13], 'settled');
+
+  stop.abort();
+  assert.equal((await Promise.all(waits)).filter((end) => end === 'settled').length, 1);
+}));
+
+// Each lie is about the first node's lists. A lie about all entries leaves none that the node could prove.
+const eachEntry = (change) => (list) => json({ ...list, statuses: list.statuses.map((entry, k) => change(entry, list.statuses[(k + 1) % list.statuses.length])) });
+const withProof = ({ status, ...entry }, more) => ({ ...entry, status: { ...status, accepted: { ...status.accepted, proof: { ...status.accepted.proof, ...more } } } });
+const withShared = (change) => (list) => json({ ...list, heights: list.heights.map((h) => ({ ...h, proof: { ...h.proof, ...change(h.proof) } })) });
+const lies = {
+  'a wrong path': eachEntry((entry) => withProof(entry, { path: entry.status.accepted.proof.path.map(() => '0'.repeat(64)) })),
+  "another intent's proof": eachEntry((entry, next) => withProof(entry, next.status.accepted.proof)),
+  "another intent's leaf": eachEntry((entry, next) => withProof(entry, { ...next.status.accepted.proof, id: entry.status.id })),
+  "another intent's status": eachEntry((_, next) => next),
+  'an index beyond the heights': eachEntry((entry) => ({ ...entry, height: 1 })),
+  'an empty entry': eachEntry(() => ({})),
+  'a null': eachEntry(() => null),
+  'an unknown intent': eachEntry(() => ({ problem: { status: 404, code: 'not_found' } })),
+  'a failure': eachEntry(() => ({ problem: { status: 503, code: 'busy' } })),
+  'a drop': eachEntry(({ status: { id } }) => ({ status: { id, state: 'dropped', dropped: { code: 'expired' } } })),
+  'an endless wait': eachEntry(({ status: { id } }) => ({ status: { id, state: 'pending', progress: { step: 'held', height: 99 } } })),
+  'too few signatures': withShared(({ certificate }) => ({ certificate: { ...certificate, signatures: certificate.signatures.slice(0, 1) } })),
+  'another view': withShared(({ certificate }) => ({ certificate: { ...certificate, view: 1 } })),
+  'no entries': (list) => json({ ...list, statuses: [] }),
+  'too many entries': (list) => json({ ...list, statuses: [...list.statuses, ...list.statuses] }),
+  'no route': () => problem(404, 'not_found'),
+};
+
+for (const [name, lie] of Object.entries(lies)) {
+  test(`a list with ${name} proves nothing, and another node ends the waits`, () => inVirtualTime(async (clock) => {
+    const { nodes: [liar, honest], client, payAll } = stage(clock, 2);
+    const ids = await payAll(12);
+    const waits = Promise.all(ids.map((id) => client.waitFor(id, 'settled')));
+    await clock.sleep(1000);
+
+    liar.settleAll(ids, 3);
+    await client.status(ids[0]); // The client has now verified the true certificate.
+    liar.alter = lie;
+    liar.status = function (id) { return this.requests.at(-1).includes(id) ? problem(503, 'busy') : honest.status(id); };
+
+    const told = await waits;
+    assert.deepEqual(told.map(({ id, node }) => [id, node]), ids.map((id) => [id, 'http://n1.test']));
+  }));
+}
+
+test('a list that is cut short is continued, but a node cannot hold the waits with that', () => inVirtualTime(async (clock) => {
+  const { nodes: [slow], client, payAll } = stage(clock, 2);
+  const ids = await payAll(40);
+  slow.settleAll(ids, 3);
+  const nodesOfWaits = async () => new Set((await Promise.all(ids.map((id) => client.waitFor(id, 'settled')))).map(({ node }) => node));
+
+  slow.alter = (list) => json({ ...list, statuses: list.statuses.slice(0, 7) });
+  assert.deepEqual(await nodesOfWaits(), new Set(['http://n0.test']));
+
+  slow.alter = (list) => clock.sleep(9000).then(() => json({ ...list, statuses: list.statuses.slice(0, 1) }));
+  const began = clock.now();
+  assert.ok((await nodesOfWaits()).has('http://n1.test'));
+  assert.ok(clock.now() - began < 30_000, `want the waits to end within 30 s, got ${clock.now() - began} ms`);
+}));
+
+test('many waits for payment requests share their polls, and only a proven payment ends one', () => inVirtualTime(async (clock) => {
+  const { node, client, payAll } = stage(clock);
+  const ids = await payAll(60);
+  const paid = [];
+  const stop = new AbortController();
+  const request = (k) => ({ to: shop, mint: mint.symbol, amount: k === 0 ? '2' : '1', reference: `order ${k}` });
+  const waits = ids.map((_, k) => client.waitForPayment(request(k), { signal: stop.signal }).then(({ id }) => paid.push([k, id]), () => {}));
+  await clock.sleep(100);
+
+  node.requests.length = 0;
+  await clock.sleep(5000);
+  node.settleAll(ids.slice(0, 50), 3);
+  node.rows.push({ ...node.rows[0], memo: 'order 58' }, { ...node.rows[0], id: ids[59], memo: 'order 59' });
+  await clock.sleep(1500);
+
+  assert.deepEqual(paid.toSorted(([a], [b]) => a - b), [...ids.entries()].slice(1, 50));
+  assert.ok(node.requests.length <= 45, `want at most 45 requests, got ${node.requests.length}`);
+  stop.abort();
+  await Promise.all(waits);
+}));
+
+test('a restart sends its payments in lists', () => inVirtualTime(async (clock) => {
+  const { node, connect, pay } = stage(clock);
+  node.submit = () => problem(503, 'busy');
+  await Promise.allSettled(Array.from({ length: 100 }, (_, k) => pay(k)));
+
+  delete node.submit;
+  node.requests.length = 0;
+  const sent = await connect().resume();
+  assert.equal(new Set(sent.map(({ signed }) => signed.nonce)).size, 100);
+  assert.ok(node.count(/intents$/) <= 6, `want at most 6 submissions, got ${node.count(/intents$/)}`);
+}));
+
+test('a caller that pays one by one is not held up by the waits of others', () => inVirtualTime(async (clock) => {
+  const { client, pay, payAll } = stage(clock);
+  const stop = new AbortController();
+  const waits = Promise.allSettled((await payAll(40)).map((id) => client.waitFor(id, 'settled', { signal: stop.signal })));
+
+  const began = clock.now();
+  for (let k = 40; k < 70; k++) await pay(k);
+  assert.ok(clock.now() - began < 1000, `want 30 payments within 1,000 ms, got ${clock.now() - began}`);
+  stop.abort();
+  await waits;
+}));
