@@ -29,7 +29,7 @@ def pay(k: int) -> None:
         submitted.append(time.monotonic() - began)
         client.wait(sent, timeout=end - time.monotonic())
         settled.append(k)
-    except Exception as error:  # noqa: BLE001 - The report has it.
+    except Exception as error:
         errors.append(str(error))
 
 

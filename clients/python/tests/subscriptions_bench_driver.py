@@ -21,7 +21,7 @@ subscriptions = Subscriptions(client, secret="x" * 32, to=payee)
 def charge(k: int) -> str:
     try:
         return subscriptions.charge(f"customer {k}", plan).state
-    except Exception as error:  # noqa: BLE001 - The report has it.
+    except Exception as error:
         return str(error)
 
 
