@@ -10,7 +10,7 @@ from collections.abc import Hashable, Iterator
 POLL = 0.5
 # So many waits poll for themselves. They take a sixth of the requests of a public address.
 _FEW = 4
-# From so many open waits and payments on, new payments also share their requests and commits, which delays each a little.
+# From so many open calls on, new payments also share their requests and commits, which delays each a little.
 _MANY = 32
 # The seconds for which a client shares all that it can, once its node has refused a request as one too many.
 _THRIFT_TIME = 60
