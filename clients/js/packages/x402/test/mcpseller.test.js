@@ -22,3 +22,8 @@ test('a result that is small as it arrives, and too large for one message as it 
   const { structuredContent } = await resultOf('{"structuredContent":{"numbers":[', '1e20,'.repeat(500_000), '0]}}');
   assert.equal(structuredContent.numbers.length, 500_001);
 });
+
+test('a malformed result arrives as its JSON, without the outcome of its payment', async () => {
+  const { content } = await resultOf('{"content":"answer","_meta":{"x402/payment-response":{"success":true}}}');
+  assert.deepEqual(content, [{ type: 'text', text: '{"content":"answer"}' }]);
+});

@@ -48,7 +48,7 @@ function contentsOf(reply: ToolResult): CallToolResult {
   const { structuredContent } = reply;
   const checked = specTypeSchemas.CallToolResult['~standard'].validate({ content: reply.content ?? [] });
   if (checked.issues !== undefined) {
-    return withText([], JSON.stringify(reply)); // It is malformed, but may be paid for.
+    return withText([], JSON.stringify({ ...reply, _meta: undefined })); // It is malformed, but may be paid for.
   }
 
   const { content } = checked.value;
