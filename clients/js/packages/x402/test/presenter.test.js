@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
+import { resultOf } from '../dist/wallet/apiresponse.js';
 import { Files } from '../dist/wallet/files.js';
 import { cutIntoParts, jsonBytes } from '../dist/wallet/parts.js';
 import { Presenter } from '../dist/wallet/presenter.js';
@@ -135,6 +136,17 @@ test('a text that comes as bytes is read, also with an invalid byte', async (t) 
   const { content } = await present({ content: [blob('a:b', 'text/csv; charset=iso-8859-1', bytes), blob('a:c', 'text/csv', bytes)] });
   assert.deepEqual(content[0].resource, { uri: 'a:b', mimeType: 'text/csv', text: 'café' });
   assert.deepEqual([readFileSync(pathIn(content[1])), content[2]], [bytes, text('caf\ufffd')]);
+});
+
+test("an API's text with an invalid byte is still read in its own encoding", async (t) => {
+  const { present } = setUp(t);
+  const url = new URL('https://api.example/');
+  for (const [charset, hex] of [['shift_jis', '82a0ff'], ['utf-16le', '423000']]) {
+    const headers = { 'content-type': `text/csv; charset=${charset}` };
+    const result = await resultOf(new Response(Buffer.from(hex, 'hex'), { headers }), url.href, url);
+    const { content } = await present(result, 1, charset);
+    assert.deepEqual([readFileSync(pathIn(content[0]), 'hex'), content[1]], [hex, text('あ\ufffd')]);
+  }
 });
 
 test('a very long text is also a file, and very many blocks are one', async (t) => {

@@ -2,7 +2,7 @@
 import type { CallToolResult, ContentBlock } from '@modelcontextprotocol/server';
 
 import { maxAnswerBytes } from '../wire.js';
-import { parseType, textIn } from './media.js';
+import { isTextType, parseType, textIn } from './media.js';
 import { jsonBytes } from './parts.js';
 
 // The headers for paging and retrying. It is a list of what may pass, so no cookie and no header of a payment does.
@@ -31,9 +31,10 @@ export async function resultOf(response: Response, url: string, base: URL): Prom
 function blockOf(body: Buffer, contentType: string | null, uri: string): ContentBlock {
   const type = parseType(contentType);
   const text = textIn(body, type);
+  const mimeType = isTextType(type) ? type.toString() : type.essence; // The bytes of a text need their charset.
   return text !== undefined && jsonBytes(text) <= maxTextBytes
     ? { type: 'text', text }
-    : { type: 'resource', resource: { uri, mimeType: type.essence, blob: body.toString('base64') } };
+    : { type: 'resource', resource: { uri, mimeType, blob: body.toString('base64') } };
 }
 
 function summarize({ status, headers }: Response, toPath: (target: string) => string): string {

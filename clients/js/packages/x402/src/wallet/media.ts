@@ -38,14 +38,14 @@ export function imageTypeOf(bytes: Buffer): string | undefined {
   return [...imageSignatures].find(([, signature]) => signature.test(start))?.[0];
 }
 
-/** Decodes a text. It returns undefined for binary content, and for a text that is not valid in its encoding. */
-export function textIn(bytes: Buffer, type: MIMEType): string | undefined {
+/** Decodes a text. It returns undefined for binary content, and for an invalid text unless `fatal` is false. */
+export function textIn(bytes: Buffer, type: MIMEType, { fatal = true } = {}): string | undefined {
   if (!isTextType(type) && ['image', 'audio', 'video'].includes(type.type)) {
     return undefined;
   }
 
   try {
-    const text = decoderFor(bytes, type).decode(bytes);
+    const text = decoderFor(bytes, type, fatal).decode(bytes);
     return text.includes('\0') ? undefined : text;
   } catch {
     return undefined;
@@ -53,14 +53,14 @@ export function textIn(bytes: Buffer, type: MIMEType): string | undefined {
 }
 
 /** Some servers add a charset to every type, so it counts only for the types of texts. */
-function decoderFor(bytes: Buffer, type: MIMEType): TextDecoder {
+function decoderFor(bytes: Buffer, type: MIMEType, fatal: boolean): TextDecoder {
   const start = bytes.toString('hex', 0, 3);
   const marked = [...byteOrderMarks].find(([mark]) => start.startsWith(mark))?.[1];
   const label = isTextType(type) ? marked ?? type.params.get('charset') ?? encodingInDocument(bytes) : undefined;
   try {
-    return new TextDecoder(label, { fatal: true });
+    return new TextDecoder(label, { fatal });
   } catch {
-    return new TextDecoder('utf-8', { fatal: true }); // The label is unknown.
+    return new TextDecoder('utf-8', { fatal }); // The label is unknown.
   }
 }
 

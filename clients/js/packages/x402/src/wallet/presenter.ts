@@ -117,7 +117,8 @@ async function textOrFile(
 
   // A few invalid bytes do not keep the agent from reading a text, and the file still has them.
   const notice = await save(type.essence, bytes, uri);
-  return isTextType(type) && !bytes.includes(0) ? [notice, textBlock(bytes.toString())] : [notice];
+  const readable = isTextType(type) ? textIn(bytes, type, { fatal: false }) : undefined;
+  return readable === undefined ? [notice] : [notice, textBlock(readable)];
 }
 
 /** Joins all that is not an image. A host would show structured content in place of a part, so that becomes text too. */
