@@ -109,7 +109,9 @@ test('a file is deleted with its result, also if another copy has deleted that',
   await files.sweep(() => false);
 
   const tickets = ['delivered', 'unclaimed'].map((name) => first.begin(name).entry.ticket);
+  assert.equal(second.journal.hasEnding(tickets[0]), false);
   tickets.forEach((ticket) => first.journal.end(ticket, 'done'));
+  assert.equal(second.journal.hasEnding(tickets[0]), true);
   const paths = await Promise.all(tickets.map((ticket) => files.save(ticket, 1, 'image/tiff', Buffer.from('a'))));
   first.journal.deliver(tickets[0]);
 
