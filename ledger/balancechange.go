@@ -61,6 +61,14 @@ func (r *Result) BalanceChanges() ([]BalanceChange, error) {
 			Earned: r.earned[entryRef{d.Mint, d.Entry}], Opening: opening, Closing: e.Balance})
 	}
 
+	for at, balance := range r.evened {
+		v := r.events.flows[at]
+		out = append(out, BalanceChange{
+			Mint: at.mint, Entry: at.entry, Deposited: v.in, Withdrawn: v.out,
+			Earned: r.earned[at], Opening: balance, Closing: balance,
+		})
+	}
+
 	changed := make(map[entryRef]bool, len(out))
 	for k := range out {
 		changed[entryRef{out[k].Mint, out[k].Entry}] = true

@@ -49,6 +49,8 @@ func (ev *batchEvaluation) paySettlers(r *Result) []netting.NumberedDelta {
 	for from, sum := range fees {
 		p.share(from, sum)
 	}
+	p.noteEvened()
+
 	return slices.DeleteFunc(p.deltas, func(d netting.NumberedDelta) bool { return d.Amount.Sign() == 0 })
 }
 
@@ -94,6 +96,22 @@ func (p *payout) move(account int32, amount netting.Int128) {
 	}
 	at := entryRef{p.accounts[account].Mint, p.accounts[account].Number}
 	p.result.earned[at] = p.result.earned[at].Add(amount)
+}
+
+// noteEvened notes the entries whose change the settlers' pay has cancelled out. Their histories must still show it.
+func (p *payout) noteEvened() {
+	p.result.evened = make(map[entryRef]uint64)
+
+	for _, d := range p.deltas {
+		if d.Amount.Sign() != 0 {
+			continue
+		}
+
+		a := &p.accounts[d.Account]
+		if at := (entryRef{a.Mint, a.Number}); p.result.earned[at].Sign() != 0 {
+			p.result.evened[at] = a.Balance
+		}
+	}
 }
 
 // delta returns what changes an account so far.

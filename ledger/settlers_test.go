@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -105,4 +106,23 @@ func TestSettlersAreBounded(t *testing.T) {
 	w.run(w.pay(alice, bob, 100_000))
 	w.wantBalance(keyOf("crowd", maxSettlers-1), 0, 5000/(maxSettlers+1))
 	w.wantBalance(keyOf("crowd", maxSettlers), 0, 0)
+}
+
+func TestPayThatCancelsAChangeIsRecorded(t *testing.T) {
+	w := paying(t, carol)
+	// The fees are 1000 and 100, of which carol gets 550. She spends 1100, and is paid 550.
+	r := w.run(w.pay(alice, bob, 9450), w.pay(alice, carol, 550), w.pay(carol, bob, 1000))
+	w.wantBalance(carol, 0, 1_000_000)
+
+	list, err := r.BalanceChanges()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	isReward := func(b BalanceChange) bool {
+		return b.Earned == netting.FromUint64(550) && b.Opening == 1_000_000 && b.Closing == 1_000_000
+	}
+	if !slices.ContainsFunc(list, isReward) {
+		t.Errorf("got %+v, want a reward of 550 on a balance that stays 1000000", list)
+	}
 }
