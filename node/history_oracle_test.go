@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -55,7 +56,7 @@ func TestTheIndexesGiveTheRowsOfTheWalk(t *testing.T) {
 			d.compare()
 		}
 
-		for _, kind := range []string{"pay", "issue", "buy", "open", "deposit", "withdraw", "close", "landing"} {
+		for _, kind := range strings.Fields("pay issue buy open deposit withdraw close landing fees") {
 			if seed == 0 && !d.kinds[kind] {
 				t.Errorf("got no row of the kind %s, want some compared", kind)
 			}
@@ -192,7 +193,7 @@ func (d *drawnHistory) compare() {
 	for _, d.indexed = range []uint64{d.indexed + 1 + d.random.Uint64N(events-d.indexed-1), events} {
 		indexed := d.backendUpTo(n, d.indexed)
 
-		for _, w := range d.people {
+		for _, w := range append(slices.Clone(d.people), &testWallet{Public: d.file.FeeOwner}) {
 			since := d.file.Time + d.random.Int64N(d.now-d.file.Time)
 			anyEvent := fmt.Sprint(1+d.random.Uint64N(events), []string{"", ".1", ".0.1"}[d.random.IntN(3)])
 

@@ -239,7 +239,7 @@ func (c *cluster) historyInPages(cl *client.Client, wallet intent.Key, filter ur
 	}
 
 	for _, limit := range []int{1, 2, 3} {
-		var got []client.Happening
+		got := []client.Happening{}
 		for after, pages := "", 0; pages == 0 || after != ""; pages++ {
 			page, err := cl.History(c.t.Context(), wallet, filter, limit, after)
 			if err != nil || len(page.History) > limit || pages > 2*len(whole.History) {

@@ -405,14 +405,14 @@ schemas:
     last: The last missing height.
   Happening:
     amount: The event's amount, the limit that `delegate` sets, or what this wallet receives or pays the counterparty, in base units. A buyer's entry has the price, and a seller's the price less the shares. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
-    balance: The wallet's balance of the mint after the intent's height, whose intents all take effect at once, in base units. For an event, the balance at the opening of the height that counted it.
+    balance: The wallet's balance of the mint after the intent's height, whose intents all take effect at once, in base units. The same holds for `landing` and `fees`. For other events, the balance at the opening of the height that counted it.
     confirmed: Whether a quorum has confirmed the pending intent. Its status has the proof.
     counterparty: The wallet that pays or is paid. For `delegate`, the key that may act. In the history of a session key, the wallet that has signed a session or a revoke for it.
     direction: "`out` if the wallet pays or withdraws; `in` if it is paid, deposits or is issued an item; `none` if nothing of the wallet's moves."
     due: The first height that can count a final event which no settled height has counted. That height begins when the network has an intent to settle, and its intents can spend a deposit.
     entry: The number of the event's entry.
-    event: "`close` means that the entry is gone and its rent was returned. `landing` means that the height paid the wallet for landing the previous height's chunks."
-    fee: The fee that the wallet pays on top of the amount, in base units.
+    event: "`close` means that the entry is gone and its rent was returned. `landing` means that the height paid the wallet for landing the previous height's chunks. `fees` is in the fee owner's history, and its amount is the sum of the height's fees in the mint."
+    fee: The fee that the wallet pays on top of the amount, in base units. For the event `fees`, the part of the amount that went on to the settlers.
     height: The height that accepted the intent or counted the event.
     id: The intent's id.
     item: The item or fungible mint that an intent offers, sells or issues, or the item that an event moves into or out of the vault.

@@ -180,6 +180,13 @@ func (s *Store) Earned(mint intent.Key, entry uint32, after, through uint64) (su
 	return sum, nil
 }
 
+// LastChangeOf returns the newest height up to last that has a record of an entry's balance, or 0 if none has.
+func (s *Store) LastChangeOf(mint intent.Key, entry uint32, last uint64) (uint64, error) {
+	_, height, err := s.nearestBalance(mint, entry, last, true)
+
+	return height, err
+}
+
 // nearestBalance returns an entry's record of a height, or else the next one below or above it; nil if there is none.
 func (s *Store) nearestBalance(mint intent.Key, entry uint32, height uint64, below bool) (b *BalanceChange, at uint64, err error) {
 	key := balanceKey(mint, entry, height)

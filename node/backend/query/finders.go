@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A finder returns the highest number of a list that is at most last, or 0. Its callers ask in descending order.
@@ -56,25 +55,9 @@ func (h *history) eventFinder() finder {
 	return merged(lists)
 }
 
-// heightFinder finds the heights that may have intents of the wallet, or may have paid it for landing.
+// heightFinder finds the heights that may have intents of the wallet, or may have paid it fees or rewards.
 func (h *history) heightFinder() finder {
-	records := h.rd.Records
-	lists := []finder{h.intentFinder()}
-
-	f := h.filter
-	f.Mint, f.Since, f.Until = nil, 0, 0
-
-	if h.rd.File.Params.SettlerBps == 0 || !f.Matches(&wire.Happening{Event: "landing", Direction: wire.Inward}) {
-		return lists[0]
-	}
-
-	for mint, accounts := range h.balances.accounts {
-		for _, a := range accounts {
-			lists = append(lists, func(last uint64) (uint64, error) { return records.LastEarningOf(mint, a.Entry, last) })
-		}
-	}
-
-	return merged(lists)
+	return merged(append(h.incomeFinders(), h.intentFinder()))
 }
 
 // settling turns a finder of heights into one of the events that settled them.
