@@ -19,6 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A totalsLine is one line of totals, as --json prints it. Amounts are base units.
@@ -95,12 +96,13 @@ func totalsLines(groups []totals.Group, mints []intent.Mint, book contacts) []to
 func (h historyCmd) checkTotals(filter url.Values) error {
 	since, _ := strconv.ParseInt(filter.Get("since"), 10, 64) // Without the flag, it is 0.
 	until, _ := strconv.ParseInt(filter.Get("until"), 10, 64)
+	kinds := []string{"", string(intent.Pay), string(intent.Buy), wire.FeesEvent, wire.LandingEvent}
 
 	switch {
 	case h.Until != "" && until <= since:
 		return badInput("--until %s leaves no time to add up; it names the first day that does not count", h.Until)
-	case h.Direction == client.Neither, !slices.Contains([]string{"", string(intent.Pay), string(intent.Buy)}, h.Kind):
-		return badInput("--totals adds up payments and sales, and --kind or --direction selects none of them")
+	case h.Direction == client.Neither, !slices.Contains(kinds, h.Kind):
+		return badInput("--totals adds up payments, sales, fees and rewards, and --kind or --direction selects none of them")
 	}
 
 	return nil
@@ -108,14 +110,14 @@ func (h historyCmd) checkTotals(filter url.Values) error {
 
 // printTotals is the command with --totals.
 func (h historyCmd) printTotals(
-	ctx context.Context, a *app, node *client.Client, who intent.Key, filter url.Values, mints []intent.Mint,
+	ctx context.Context, a *app, node *client.Client, who intent.Key, filter url.Values, n *client.Network,
 	book contacts,
 ) error {
 	if err := h.checkTotals(filter); err != nil {
 		return err
 	}
 
-	t, err := totals.Read(ctx, node, who, filter, totals.Grouping(h.Totals))
+	t, err := totals.Read(ctx, node, who, n.FeeOwner, filter, totals.Grouping(h.Totals))
 	if errors.Is(err, totals.ErrNotWhole) {
 		return usererr.Mark(err, fmt.Errorf("%s; --node URL asks another node", strings.TrimSuffix(err.Error(), ".")))
 	} else if err != nil {
@@ -126,9 +128,17 @@ func (h historyCmd) printTotals(
 		defer a.note("Some payments or sales have not settled yet, and are not counted.\n")
 	}
 
-	perKey := totalsLines(t.PerKey(), mints, book)
-	perMint := totalsLines(t.PerMint(), mints, book)
+	perKey := totalsLines(t.PerKey(), n.Mints, book)
+	perMint := totalsLines(t.PerMint(), n.Mints, book)
+	income := incomeLines(t.Income(), n.Mints)
 	answer := map[string]any{"wallet": who, "by": h.Totals, "unsettled": t.HasUnsettled}
+
+	if t.LacksFees {
+		answer["fees_missing"] = true
+
+		defer fmt.Fprint(a.err, "\nwarning: the node is too old to list the fees that this wallet has earned, "+
+			"so they are not counted\n--node URL asks another node.\n")
+	}
 
 	covered := datesOf(filter)
 	covered.addTo(answer)
@@ -140,20 +150,24 @@ func (h historyCmd) printTotals(
 			a.note("Totals %s.\n", covered)
 		}
 
-		return h.writeCSV(a, len(perKey), answer, func(w io.Writer) error { return writeTotals(w, h.Totals, perKey) })
+		records := withIncome(totalsRecords(h.Totals, perKey), income)
+
+		return h.writeCSV(a, len(records)-1, answer, func(w io.Writer) error { return csv.NewWriter(w).WriteAll(records) })
 	}
 
 	answer["totals"] = perKey
 	answer["mints"] = perMint
+	answer["income"] = income
 
 	return a.print(answer, func(w io.Writer) {
 		fmt.Fprintf(w, "Totals %s.\n\n", covered)
 		totalsTable(w, who, h.Totals, slices.Concat(perKey, perMint))
+		incomeTable(w, income)
 	})
 }
 
-// writeTotals writes lines as CSV. by is the title of their keys.
-func writeTotals(w io.Writer, by string, lines []totalsLine) error {
+// totalsRecords returns lines as the records of a CSV, under their titles. by is the title of their keys.
+func totalsRecords(by string, lines []totalsLine) [][]string {
 	records := [][]string{append([]string{by, "contact", "mint"}, figureTitles()...)}
 
 	for _, line := range lines {
@@ -161,7 +175,7 @@ func writeTotals(w io.Writer, by string, lines []totalsLine) error {
 		records = append(records, append(texts, line.figures...))
 	}
 
-	return csv.NewWriter(w).WriteAll(records)
+	return records
 }
 
 func totalsTable(w io.Writer, who intent.Key, by string, lines []totalsLine) {

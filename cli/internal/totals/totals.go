@@ -1,4 +1,5 @@
-// Package totals adds up the settled payments and sales of a wallet's history, per key and mint.
+// Package totals adds up the settled payments and sales of a wallet's history, per key and mint, and its income
+// from fees and rewards.
 //
 // Sums are integers of any size, so they are exact. [Read] returns no totals unless the node's history is whole.
 package totals
@@ -108,12 +109,15 @@ type Group struct {
 type Totals struct {
 	// HasUnsettled reports whether the node also lists payments or sales that have not settled. They are not counted.
 	HasUnsettled bool
+	// LacksFees reports whether the wallet is the fee owner, and the node is too old to list its fees.
+	LacksFees bool
 
 	wallet intent.Key
 	by     Grouping
 	// ofKeys has the sums by key and mint, and ofMints by mint alone.
 	ofKeys  map[intent.Key]sumsByMint
 	ofMints sumsByMint
+	income  map[intent.Key]*Income
 }
 
 type sumsByMint map[intent.Key]*Sums
@@ -157,6 +161,10 @@ func isTransfer(x client.Happening) bool {
 
 // add counts a settled entry.
 func (t *Totals) add(x *client.Happening) error {
+	if x.Event == wire.FeesEvent || x.Event == wire.LandingEvent {
+		return t.addIncome(x)
+	}
+
 	if x.Event != "" || (x.Kind != "" && !isTransfer(*x)) {
 		return nil
 	}

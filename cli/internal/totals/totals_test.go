@@ -56,7 +56,7 @@ func read(t *testing.T, by totals.Grouping, pages ...client.History) (*totals.To
 	}
 	defer node.Close()
 
-	return totals.Read(t.Context(), node, *key(shop), nil, by)
+	return totals.Read(t.Context(), node, *key(shop), intent.Key{}, nil, by)
 }
 
 // wantTotals compares the lines of all keys, and then those of all mints.
