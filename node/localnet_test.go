@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -44,7 +45,7 @@ const (
 )
 
 // onLocalnet founds a network of members on a fresh chain, with three funded wallets.
-func onLocalnet(t *testing.T, members int, submit bool) *onChain {
+func onLocalnet(t *testing.T, members int, submit bool, changes ...func(*network.File)) *onChain {
 	t.Helper()
 	w := &onChain{cluster: newCluster(t, members), payer: solana.PrivateKey(seedKey("bank", 0))}
 	var err error
@@ -55,6 +56,10 @@ func onLocalnet(t *testing.T, members int, submit bool) *onChain {
 	f := w.file
 	f.ProgramID, f.CodeHash, f.Cluster = intent.Key(localnet.DefaultVaultProgram()), intent.Hash(localnet.CodeHash()), intent.Hash(w.server.GenesisHash())
 	f.WithdrawDelay, f.DropTime = shortDelay, shortDelay
+	for _, change := range changes {
+		change(f)
+	}
+
 	w.net, w.rpc, w.settles, w.mint, w.addr = f.Intents(), w.server.URL(), submit, f.Mints[0].Mint, chain.Addresses(f)
 	w.raw = rpc.New(w.rpc)
 	w.client = wallet.New(wallet.Config{SignAgain: true, RPC: w.raw, Addresses: w.addr})

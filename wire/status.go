@@ -72,8 +72,8 @@ type StatusHistory struct {
 	SnapshotHeight uint64 `json:"snapshot_height,omitempty"`
 }
 
-// StatusSettling has a member's costs and earnings from landing settlements, since the node first
-// read its fee payer's balance.
+// StatusSettling has a member's costs and earnings from landing settlements, since the node began to count
+// them. They survive a restart.
 type StatusSettling struct {
 	Payer    intent.Key `json:"payer"`
 	Lamports uint64     `json:"lamports,string"` // what the fee payer has
@@ -82,6 +82,15 @@ type StatusSettling struct {
 	Spent    uint64     `json:"spent,string"`    // lamports
 	Lasts    int64      `json:"lasts,omitempty"` // seconds for which the lamports are enough; 0 until it is known
 	Earned   []Earning  `json:"earned"`
+
+	// Recent is nil if the node counts only since its start.
+	Recent *RecentSettling `json:"recent,omitempty"`
+}
+
+// RecentSettling is the part of a member's costs and earnings from today and the 29 days before, in UTC.
+type RecentSettling struct {
+	Spent  uint64    `json:"spent,string"` // Spent is in lamports.
+	Earned []Earning `json:"earned"`
 }
 
 // An Earning is a member's income in one mint.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
@@ -99,12 +100,33 @@ func (s *Settler) ask(ctx context.Context, at chain.Client, what any) (any, erro
 
 		return at.GetAccountInfoWithOpts(ctx, s.cfg.Payer.PublicKey(), options)
 	case settling.Send:
+		s.noteSent(r.Raw)
+
 		options := rpc.TransactionOpts{PreflightCommitment: rpc.CommitmentProcessed, SkipPreflight: r.SkipPreflight}
 
 		return at.SendRawTransactionWithOpts(ctx, r.Raw, options)
 	default:
 		return nil, fmt.Errorf("settler: unknown request %T", what)
 	}
+}
+
+// noteSent passes a transaction to Config.Sent, with the fee that it pays if Solana executes it.
+func (s *Settler) noteSent(raw []byte) {
+	if s.cfg.Sent == nil {
+		return
+	}
+
+	tx, err := solana.TransactionFromBytes(raw)
+	if err != nil || len(tx.Signatures) == 0 {
+		return // Solana executes no such transaction.
+	}
+
+	fee := chain.UsualFee * uint64(len(tx.Signatures))
+	if priority := tx.Message.TransactionConfig.PriorityFee; priority != nil {
+		fee += *priority
+	}
+
+	s.cfg.Sent(tx.Signatures[0], fee)
 }
 
 // write journals what belongs to a job, unless it was forgotten meanwhile: the record would never be read again.

@@ -54,6 +54,9 @@ type Config struct {
 	// RescuePrice is what MaxPrice rises to as a void of confirmations nears; 0 is DefaultRescuePrice.
 	RescuePrice uint64
 
+	// Sent is called before each sending of a transaction, also a repeated one, with its fee in lamports. It may be nil.
+	Sent func(signature solana.Signature, fee uint64)
+
 	// Driver is for this module's simulator, which runs the settler in virtual time. Leave it nil.
 	Driver drive.Driver
 }

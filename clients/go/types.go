@@ -108,6 +108,9 @@ type StatusJoin = wire.StatusJoin
 // StatusSettling has a member's costs and earnings from landing settlements since a given time.
 type StatusSettling = wire.StatusSettling
 
+// RecentSettling is the part of a [StatusSettling] from the last 30 days.
+type RecentSettling = wire.RecentSettling
+
 // An Earning is a member's income in one mint, in base units.
 type Earning = wire.Earning
 

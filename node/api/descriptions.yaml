@@ -461,6 +461,9 @@ schemas:
     item: The item, as ISSUER/NAME.
     similar_key: For an item without a card, a key of its issuer that would describe it if case did not matter.
     terms_changed: When the item's terms changed, in unix seconds. It lasts as long as changed.
+  RecentSettling:
+    earned: The rewards by mint.
+    spent: The fees of the node's settlement transactions, in lamports.
   Rounds:
     <<: &incomplete
       archives: &archives The HTTP APIs of peers that claim to keep the missing heights.
@@ -1008,13 +1011,14 @@ schemas:
     node: The command line that runs a node of this network.
     wallet: The address of the page for a wallet.
   StatusSettling:
-    earned: The earnings by mint, empty if the network pays nothing for settling.
+    earned: The rewards by mint since `since`, empty if the network pays nothing for settling.
     heights: The number of heights that any member has settled since `since`.
     lamports: The fee payer's balance in lamports.
     lasts: The seconds for which the balance will last at this pace, omitted until that is known.
     payer: The fee payer, which the network pays for landing settlements.
-    since: When the node first read the fee payer's balance, in unix seconds.
-    spent: The lamports spent since then.
+    recent: The part of `spent` and `earned` from today and the 29 days before, in UTC.
+    since: When the node began to count, in unix seconds. The figures survive a restart.
+    spent: The fees of the node's settlement transactions since then, in lamports.
   Statuses:
     heights: What the accepted intents of each height have in common.
     slices: What the confirmed intents of each slice have in common.

@@ -925,7 +925,11 @@ getStatus:
             "since": 1799443105,
             "heights": 0,
             "spent": "0",
-            "earned": []
+            "earned": [],
+            "recent": {
+              "spent": "0",
+              "earned": []
+            }
           },
           "state_digest": "929dbd1ee00a3cabc22a003a0e9ab109cc41e80b41bffb1eabfa371da639577e",
           "started": 1799443104,

@@ -28,6 +28,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/committee/succession"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/earnings"
 	"github.com/phantom-paradox/paradox/node/events"
 	"github.com/phantom-paradox/paradox/node/history/archive"
 	"github.com/phantom-paradox/paradox/node/history/blocks"
@@ -90,6 +91,9 @@ type Config struct {
 
 	PingEngine      func(context.Context) error // PingEngine returns when the engine is free. It can be nil.
 	DroppedLogLines func() uint64               // DroppedLogLines is nil if the log drops none.
+
+	Books  *earnings.Books  // Books is nil if the node does not submit.
+	Opener *earnings.Opener // Opener is nil if the node can earn no rewards.
 }
 
 type (
@@ -138,6 +142,7 @@ func New(c Config) *Backend {
 	monitor := health.New(health.Config{Node: n, Settings: c.Settings, Keys: c.Keys, Version: c.Version, Clock: c.Clock,
 		Logger: c.Logger, Vault: c.Vault, Settler: c.Settler, Watcher: c.Watcher, RPC: c.RPC, Host: c.Host, Store: c.Store,
 		Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook, Guard: c.Guard, Forecast: thinner.Forecast,
+		Books: c.Books, Opener: c.Opener,
 		PingEngine: c.PingEngine, DroppedLogLines: c.DroppedLogLines, IndexProgress: indexes.Progress})
 	samples.Register(&samples.Config{Node: n, Started: c.Started, Clock: c.Clock, Metrics: c.Metrics, Watcher: c.Watcher,
 		RPC: c.RPC, Host: c.Host, Store: c.Store, IPFS: c.IPFS, Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook,

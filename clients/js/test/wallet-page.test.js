@@ -1033,6 +1033,32 @@ test('behind the Caddyfile of the docs', bounded, async (t) => {
   });
 });
 
+test('an operator sees what the node has earned and spent', bounded, async (t) => {
+  const node = `http://${(await startNode(t, 'earning', '--admin-operators', payer.signer.address)).host}`;
+  const page = await visit(t, `${node}/operator`, { signsIn: true });
+
+  // This node is an observer, so it gets a member's figures, with a mint that has earned nothing lately.
+  const { settling } = await (await fetch(`${net.nodes[0]}/api/status`, { signal: until() })).json();
+  const reward = (symbol, amount) => ({ mint: symbol, symbol, decimals: 6, amount });
+  Object.assign(settling, { spent: '1500000000', earned: [reward('TUSD', '1234500000'), reward('GEM', '7')] });
+  Object.assign(settling.recent, { spent: '20000000', earned: [reward('TUSD', '500000')] });
+  await page.route('**/api/status', async (route) => {
+    await route.fulfill({ json: { ...(await (await route.fetch()).json()), settling } });
+  });
+
+  await page.getByRole('button', { name: 'Ghost' }).click();
+  await page.locator('#earnings').waitFor();
+  assert.deepEqual(await page.locator('#earnings-rows td').allTextContents(), [
+    'Rewards in TUSD', '0.5 TUSD', '1,234.5 TUSD',
+    'Rewards in GEM', '0 GEM', '0.000007 GEM',
+    'Spent on settling', '0.02 SOL', '1.5 SOL',
+  ]);
+  await picture(page, 'operator-earnings');
+
+  await page.getByRole('button', { name: 'Sign out' }).click();
+  await page.locator('#earnings').waitFor({ state: 'hidden' });
+});
+
 test('an operator signs in by solana:signIn or by a text, and what another site has signed opens nothing', bounded, async (t) => {
   const node = `http://${(await startNode(t, 'operated', '--admin-operators', payer.signer.address)).host}`;
 

@@ -22,6 +22,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/earnings"
 	"github.com/phantom-paradox/paradox/node/history/retention"
 	"github.com/phantom-paradox/paradox/node/history/thinning"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -47,7 +48,7 @@ const (
 	feeWait  = 10 * time.Second
 	// feeLow and feeNone are lamports: a height costs a few transactions of 5,000 to 20,000 each, and
 	// rent that comes back.
-	feeLow  = 50_000_000
+	feeLow  = earnings.Reserve
 	feeNone = 2_000_000
 )
 
@@ -73,6 +74,9 @@ type Config struct {
 	PingEngine      func(context.Context) error // PingEngine returns when the engine is free. It can be nil.
 	DroppedLogLines func() uint64               // DroppedLogLines is nil if the log drops none.
 	IndexProgress   func() string               // IndexProgress is empty unless a home is being indexed. It can be nil.
+
+	Books  *earnings.Books  // Books is nil if the node does not submit.
+	Opener *earnings.Opener // Opener is nil if the node can earn no rewards.
 
 	// Forecast returns when the volume is full, or nil. It may be nil.
 	Forecast func() *thinning.Forecast
@@ -171,6 +175,7 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 		checks = append(checks, hm.indexChecks()...)
 		checks = append(checks, hm.earlierChecks()...)
 		checks = append(checks, hm.payersChecks()...)
+		checks = append(checks, hm.rewardsChecks()...)
 		checks = append(checks, endpointChecks(hm.Settings, hm.File, s.Member)...)
 		checks = append(checks, hm.pace.checks(hm.File)...)
 		hm.last = wire.NewHealth(append(checks, hm.committeeChecks()...)...)
@@ -530,7 +535,7 @@ func (hm *Monitor) settlerCheck(s *consensus.Status) wire.Check {
 		return check(name, wire.Degraded, "the fee payer's balance cannot be read",
 			"Check the RPC endpoints: "+hm.endpoints())
 	case hm.feeKnown:
-		return check(name, wire.Healthy, has+hm.settling.describe(hm.lamports)+hm.settling.unpaid(payer), "")
+		return check(name, wire.Healthy, has+hm.settling.describe(hm.lamports), "")
 	}
 	return check(name, wire.Healthy, "ready", "")
 }

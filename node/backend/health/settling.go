@@ -1,11 +1,10 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -15,24 +14,21 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/plural"
-	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/earnings"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
 // settlingLeast is how long the fee payer must be watched before its pace tells how long the rest lasts.
 const settlingLeast = 10 * time.Minute
 
-// settling tracks this member's costs and earnings from landing settlements, since the first poll of its fee payer's balance.
+// settling tracks how fast the fee payer's balance falls, since its first poll in this run.
 type settling struct {
 	since  time.Time // the first look; zero: there was none
 	last   time.Time
 	from   uint64 // the settled height of the first look
 	height uint64 // the settled height of the last look
 	spent  uint64 // lamports by which the balance fell between two looks
-	earned map[intent.Key]netting.Int128
-	closed []string // symbols of the mints in which the fee payer cannot be paid
 }
 
 // look notes a balance in lamports; before is that of the look before.
@@ -77,44 +73,6 @@ func (s *settling) describe(lamports uint64) string {
 		chain.FormatSOL(s.spent/(s.height-s.from)))
 }
 
-// withoutEntry returns the symbols of the mints of which none of the entries is.
-func (hm *Monitor) withoutEntry(entries []ledger.Entry) (out []string) {
-	for _, m := range hm.File.Mints {
-		if !slices.ContainsFunc(entries, func(e ledger.Entry) bool { return e.Mint == m.Mint }) {
-			out = append(out, m.Symbol)
-		}
-	}
-	return out
-}
-
-// unpaid tells in which mints the fee payer cannot be paid, and the remedy; "" where it can in all.
-func (s *settling) unpaid(payer string) string {
-	if len(s.closed) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("; the network pays for settling, but not in %s, of which the fee payer has no entry: paradox wallet open %s %s", strings.Join(s.closed, ", "), payer, s.closed[0])
-}
-
-// earn returns what the heights after one and up to another have paid the fee payer for landing settlements. The caller holds the lock of health.
-func (hm *Monitor) earn(payer intent.Key, after, height uint64) (map[intent.Key]netting.Int128, error) {
-	out := make(map[intent.Key]netting.Int128)
-	if hm.File.Params.SettlerBps == 0 || after >= height {
-		return out, nil
-	}
-
-	entries, err := hm.Engine.Status().State.Accounts(payer)
-	if err != nil {
-		return nil, err
-	}
-	hm.settling.closed = hm.withoutEntry(entries)
-	for _, e := range entries {
-		if out[e.Mint], err = hm.Records.Earned(e.Mint, e.Number, after, height); err != nil {
-			return nil, err
-		}
-	}
-	return out, nil
-}
-
 // feePayer returns the key that pays for what this node submits. The library's way derives it from the secret each time, which took a twentieth of the
 // processor time of an idle node.
 func (hm *Monitor) feePayer() intent.Key {
@@ -130,27 +88,30 @@ func (hm *Monitor) Settling() *wire.StatusSettling {
 		return nil
 	}
 
-	s := &hm.settling
-	out := &wire.StatusSettling{Payer: hm.feePayer(), Lamports: hm.lamports, Since: s.since.Unix(),
-		Heights: s.height - s.from, Spent: s.spent, Lasts: int64(s.lasts(hm.lamports).Seconds()),
-		Earned: []wire.Earning{}}
-	for _, m := range hm.File.Mints {
-		if sum := s.earned[m.Mint]; sum.Sign() != 0 {
-			out.Earned = append(out.Earned,
-				wire.Earning{Mint: m.Mint, Symbol: m.Symbol, Decimals: m.Decimals, Amount: sum.String()})
-		}
+	var books earnings.Figures
+	if hm.Books != nil {
+		books = hm.Books.Figures()
 	}
-	return out
+
+	return &wire.StatusSettling{
+		Payer: hm.feePayer(), Lamports: hm.lamports, Lasts: int64(hm.settling.lasts(hm.lamports).Seconds()),
+		Since: cmp.Or(books.Since, hm.settling.since.Unix()), Heights: books.Heights,
+		Spent: books.Total.Spent, Earned: earningsOf(books.Total, hm.File.Mints),
+		Recent: &wire.RecentSettling{Spent: books.Recent.Spent, Earned: earningsOf(books.Recent, hm.File.Mints)},
+	}
 }
 
-// addEarned adds sums by mint.
-func (s *settling) addEarned(more map[intent.Key]netting.Int128) {
-	if s.earned == nil {
-		s.earned = make(map[intent.Key]netting.Int128)
+// earningsOf returns the rewards that are not zero, in the order of the mints.
+func earningsOf(s earnings.Sums, mints []intent.Mint) []wire.Earning {
+	list := []wire.Earning{}
+
+	for _, m := range mints {
+		if sum := s.Earned[m.Mint]; sum.Sign() != 0 {
+			list = append(list, wire.Earning{Mint: m.Mint, Symbol: m.Symbol, Decimals: m.Decimals, Amount: sum.String()})
+		}
 	}
-	for mint, sum := range more {
-		s.earned[mint] = s.earned[mint].Add(sum)
-	}
+
+	return list
 }
 
 // WatchFees reads the fee payer's balance every feeEvery, until ctx ends.
@@ -175,11 +136,11 @@ func (hm *Monitor) readFees(ctx context.Context, payer solana.PublicKey) {
 	short, cancel := context.WithTimeout(ctx, feeWait)
 	defer cancel()
 	got, err := hm.RPC.GetBalance(short, payer, rpc.CommitmentConfirmed)
-	hm.noteFees(payer, got, err)
+	hm.noteFees(got, err)
 }
 
-// noteFees keeps what was read of the fee payer's balance, with what the heights since the last time paid it.
-func (hm *Monitor) noteFees(payer solana.PublicKey, got *rpc.GetBalanceResult, err error) {
+// noteFees keeps what was read of the fee payer's balance.
+func (hm *Monitor) noteFees(got *rpc.GetBalanceResult, err error) {
 	height := hm.Engine.Status().Height
 	hm.mu.Lock()
 	defer hm.mu.Unlock()
@@ -187,14 +148,6 @@ func (hm *Monitor) noteFees(payer solana.PublicKey, got *rpc.GetBalanceResult, e
 		return
 	}
 
-	if !hm.settling.since.IsZero() {
-		earned, err := hm.earn(intent.Key(payer), hm.settling.height, height)
-		if err != nil {
-			hm.feeErr = err
-			return
-		}
-		hm.settling.addEarned(earned)
-	}
 	hm.settling.look(hm.Clock(), height, hm.lamports, got.Value)
 	hm.lamports, hm.feeKnown = got.Value, true
 }

@@ -1,18 +1,15 @@
 package health
 
 import (
-	"crypto/ed25519"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/netting"
-	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/backend/view"
-	"github.com/phantom-paradox/paradox/node/keys"
+	"github.com/phantom-paradox/paradox/node/earnings"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -47,24 +44,24 @@ func TestHowLongTheFeePayerLasts(t *testing.T) {
 	}
 }
 
-// TestWhereTheFeePayerCannotBePaid: a mint of which it has no entry is named, with the command that opens one.
-func TestWhereTheFeePayerCannotBePaid(t *testing.T) {
-	hm := &Monitor{Config: Config{Node: &view.Node{File: &network.File{Mints: []intent.Mint{{Mint: intent.Key{1},
-		Symbol: "USDC"}, {Mint: intent.Key{2}, Symbol: "GEM"}}}}}}
-	usdc, gem := ledger.Entry{Mint: intent.Key{1}}, ledger.Entry{Mint: intent.Key{2}}
+func TestAMissingEntryIsAWarning(t *testing.T) {
+	payer := intent.Key{1}
 
-	for _, c := range []struct {
-		entries []ledger.Entry
-		want    string
-	}{
-		{nil, "not in USDC, GEM, of which the fee payer has no entry: paradox wallet open PAYER USDC"},
-		{[]ledger.Entry{usdc}, "not in GEM, of which the fee payer has no entry: paradox wallet open PAYER GEM"},
-		{[]ledger.Entry{gem, usdc}, ""},
+	for reason, want := range map[error]string{
+		earnings.ErrClosed:                  "paradox wallet open " + payer.String() + " GEM",
+		earnings.ErrLowSOL:                  "as soon as 0.05 SOL would remain",
+		earnings.ErrOpening:                 "Wait",
+		errors.New("https://secret: fails"): "tries again",
 	} {
-		s := settling{closed: hm.withoutEntry(c.entries)}
-		if got := s.unpaid("PAYER"); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
-			t.Errorf("with %d entries: got %q, want %q in it", len(c.entries), got, c.want)
+		got := missingEntryChecks(payer, []earnings.Missing{{Mint: intent.Mint{Symbol: "GEM"}, Reason: reason}})[0]
+		if got.Status != wire.Degraded || !strings.Contains(got.Detail, "GEM") || !strings.Contains(got.Remedy, want) ||
+			strings.Contains(got.Detail+got.Remedy, "secret") {
+			t.Errorf("%v: got %+v, want a warning about GEM with %q, and no endpoint", reason, got, want)
 		}
+	}
+
+	if got := missingEntryChecks(payer, nil); got != nil {
+		t.Errorf("with all entries: got %+v, want no check", got)
 	}
 }
 
@@ -78,30 +75,17 @@ func TestAFeePayerThatSpendsNothingHasNoEnd(t *testing.T) {
 	}
 }
 
-// TestTheStatusOfSettling: it has what landing has cost and earned since the first look, in the order of the network file's mints.
-func TestTheStatusOfSettling(t *testing.T) {
-	usdc, gem, none := intent.Mint{Mint: intent.Key{1}, Symbol: "USDC", Decimals: 6}, intent.Mint{Mint: intent.Key{2}, Symbol: "GEM"}, intent.Mint{Mint: intent.Key{3}}
-	_, payer, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	hm := &Monitor{Config: Config{Node: &view.Node{File: &network.File{Mints: []intent.Mint{usdc, gem, none}}},
-		Keys: &keys.Keys{FeePayer: payer}}}
-	if got := hm.Settling(); got != nil {
-		t.Errorf("before the first look: got %+v, want nothing", got)
-	}
+func TestEarningsAreInTheOrderOfTheMints(t *testing.T) {
+	usdc := intent.Mint{Mint: intent.Key{2}, Symbol: "USDC", Decimals: 6}
+	gem := intent.Mint{Mint: intent.Key{1}, Symbol: "GEM"}
+	sums := earnings.Sums{Earned: map[intent.Key]netting.Int128{
+		gem.Mint: netting.FromUint64(10), usdc.Mint: netting.FromUint64(60),
+	}}
 
-	hm.settling.look(time.Unix(100, 0), 7, 0, 1000)
-	hm.settling.look(time.Unix(200, 0), 9, 1000, 400)
-	hm.lamports, hm.feeKnown = 400, true
-	for range 2 {
-		hm.settling.addEarned(map[intent.Key]netting.Int128{gem.Mint: netting.FromUint64(5),
-			usdc.Mint: netting.FromUint64(30), none.Mint: {}})
+	want := []wire.Earning{
+		{Mint: usdc.Mint, Symbol: "USDC", Decimals: 6, Amount: "60"}, {Mint: gem.Mint, Symbol: "GEM", Amount: "10"},
 	}
-	got := hm.Settling()
-	want := []wire.Earning{{Mint: usdc.Mint, Symbol: "USDC", Decimals: 6, Amount: "60"},
-		{Mint: gem.Mint, Symbol: "GEM", Amount: "10"}}
-	if got.Spent != 600 || got.Heights != 2 || got.Lamports != 400 || got.Since != 100 || !slices.Equal(got.Earned, want) {
-		t.Errorf("got %+v, want 600 spent in 2 heights, 400 left, and %+v earned", got, want)
+	if got := earningsOf(sums, []intent.Mint{usdc, gem, {Mint: intent.Key{3}}}); !slices.Equal(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// A height pays two kinds of wallets that its intents do not name: the fee owner, and the settlers of the height before.
-// Each gets one row per mint. The rows are events without an id, so no reader of payments takes them for one.
+// A height pays two kinds of wallets that its intents do not name: the fee owner, and the settlers of the height
+// before. Each gets one row per mint. The rows are events without an id, so no reader of payments takes them for one.
 
 // incomeEvent returns the event of the wallet's rows of income, or "" if it has none that the filter could select. The
 // fee owner is never paid for landing.

@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/earnings"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/node/statesync/duties"
 	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
@@ -138,7 +139,7 @@ func (h Home) essentialKeys(moment *storage.Snapshot) (storage.Keys, error) {
 	return slices.Concat(
 		storage.SchemaKeys(), state, book, blocks,
 		storage.BucketKeys(poolBucket), storage.BucketKeys(approvalBucket), storage.BucketKeys(amendmentBucket),
-		storage.BucketKeys(successorBucket),
+		storage.BucketKeys(successorBucket), storage.BucketKeys(earnings.BucketName),
 	), nil
 }
 
