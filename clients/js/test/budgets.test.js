@@ -155,6 +155,6 @@ test('after a raise of the fee, both files pay, and the old one counts a payment
   t.after(() => updatedSeller.close());
   const [oldPayer, newPayer] = [toolFor(signer, signer, { at: updatedSeller }), toolFor(signer, signer, { network })];
   assert.ok(!(await oldPayer.call()).isError);
-  assert.match(await newPayer.call().then(JSON.stringify, String), /bad_fee.*network update/);
-  assert.deepEqual([oldPayer.counts.runs, newPayer.counts.runs], [1, 0]);
+  assert.ok(!(await newPayer.call()).isError);
+  assert.deepEqual([oldPayer.counts.runs, newPayer.counts.runs], [1, 1]);
 });

@@ -9,6 +9,7 @@ import secrets
 import time
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 from paradox import Client, IntentError, Keypair, Outbox, parse_network
 from paradox.x402 import PaymentError
@@ -113,6 +114,23 @@ class Fees(Market):
         for path in "/upto", "/exact":
             self.assertEqual(outcome_of(await self.buy(CEILING - 1, path))["success"], True)
         self.check_charge(before, CEILING - 1, PRICE)
+
+    async def test_a_false_rate_of_the_sellers_node_releases_no_answer(self) -> None:
+        amended, ask = self.amended(), self.seller._link.ask
+
+        async def report(path: str, body: bytes | None = None) -> dict[str, Any]:
+            return amended.file.fields if path == "/api/network" else await ask(path, body)
+
+        usual, self.client = self.client, amended
+        self.payer, self.paying = self.open_payer()
+        self.client = usual
+
+        before = self.funds()
+        with mock.patch.object(self.seller._link, "ask", report):
+            for path in "/upto", "/exact":
+                self.assertNotIn("goods", (await self.buy(path=path)).text)  # The network refuses the false rate.
+        self.assertEqual(self.runs, 2)
+        self.check_charge(before)
 
     async def test_a_seller_that_knows_no_fitting_rate_refuses_before_the_work(self) -> None:
         usual, self.client = self.client, self.amended()

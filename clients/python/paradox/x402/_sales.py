@@ -7,15 +7,14 @@ from typing import Any
 
 from x402.schemas import PaymentRequirements
 
-from .. import intent
 from .._royalties import _can_be_paid
 from ..client import Status
-from ..errors import IntentError
 from ..splitting import Share, payees_of, shares_of
 from ._books import Books
 from ._funds import Funds, Hold
 from ._link import Link, is_proven, is_taken
 from ._outcomes import Bill
+from ._rates import AcceptedRates
 from ._splits import split_of
 from ._store import SellerStore
 from ._voids import VoidWatch
@@ -80,6 +79,7 @@ class Sales:
     def __init__(self, link: Link, store: SellerStore, watch: VoidWatch, books: Books) -> None:
         self._link, self._store, self._watch, self._books = link, store, watch, books
         self.funds = Funds(link, {"pay"})
+        self._rates = AcceptedRates(link)
         self._entries: dict[tuple[str, str], float] = {}  # until when a payee is known to have an entry of a mint
 
     async def begin(self, order: Order, offer: PaymentRequirements, kind: str = "run") -> None:
@@ -192,10 +192,7 @@ class Sales:
             raise PaymentError("expired", f"the intent must live for at least {self._link.window + 2} more seconds")
         if i["created"] > now + _CLOCK_TOLERANCE:
             raise PaymentError("not_yet_valid", "the intent is created in the future; check the clock")
-        try:
-            intent.check_fee(self._link.network, i)
-        except IntentError as error:
-            raise PaymentError(error.code, f"by the seller's network file, the fee {error.detail}") from error
+        await self._rates.check(i)
 
         for payee in payees_of(i):
             await self._check_entry(payee, offer.asset, now)

@@ -8,6 +8,11 @@ import type { verifyNatively } from './signature.js';
 import { PaymentError, isSignedOver, memoOf } from './wire.js';
 import type { Payment } from './wire.js';
 
+interface Ceiling {
+  readonly id: IntentId;
+  readonly intent: PayIntent;
+}
+
 /** A Bill asks for less than the ceiling `id`. `due` is in base units. */
 export class Bill extends PaymentError {
   constructor(id: IntentId, readonly due: string) {
@@ -25,11 +30,25 @@ export const finalMemoOf = (ceiling: IntentId): string => memoOf('bill', ceiling
  * Returns the final payments that a bill can have. Each has the ceiling's nonce, so the network takes at most one. The fee has the ceiling's
  * rate, and several rates can give one fee. A payer signs the first, whose rate a seller with an older file knows too.
  */
-export function finalsOf(network: Network, ceiling: { readonly id: IntentId; readonly intent: PayIntent }, due: string): PayIntent[] {
+export function finalsOf(network: Network, ceiling: Ceiling, due: string): PayIntent[] {
+  return finalsAt(fittingRates(network, ceiling.intent).map(({ bps }) => bps), network, ceiling, due);
+}
+
+/**
+ * Returns the lowest and the highest rate that give a ceiling's fee. Those between give no further fee for a lower price, so a seller
+ * reads a final payment without knowing the network's rates.
+ */
+function ratesGiving(ceiling: PayIntent): bigint[] {
+  const { fee = 0n } = ceiling;
+  const most = totalOf(ceiling);
+  return [(fee * 10_000n + most - 1n) / most, ((fee + 1n) * 10_000n - 1n) / most];
+}
+
+function finalsAt(rates: readonly bigint[], network: Network, ceiling: Ceiling, due: string): PayIntent[] {
   const price = BigInt(due);
   const { kind, from, signer, to, mint, nonce, created, expires } = ceiling.intent;
   const final = { kind, network: network.hash, from, ...(signer && { signer }), to, mint, nonce, created, expires, memo: finalMemoOf(ceiling.id) };
-  const fees = new Set(fittingRates(network, ceiling.intent).map(({ bps }) => feeAt(bps, price)));
+  const fees = new Set(rates.map((bps) => feeAt(bps, price)));
   return [...fees].map((fee) => withFee({ ...final, ...divideAs(ceiling.intent, price) }, fee));
 }
 
@@ -45,7 +64,7 @@ function divideAs(ceiling: PayIntent, price: bigint): Pick<PayIntent, 'amount' |
 export function readFinal(network: Network, ceiling: Payment, due: string, verify?: typeof verifyNatively): Payment {
   const { form } = ceiling.intent;
   const sig = signatureIn(ceiling.final);
-  for (const final of sig === undefined ? [] : finalsOf(network, ceiling, due)) {
+  for (const final of sig === undefined ? [] : finalsAt(ratesGiving(ceiling.intent), network, ceiling, due)) {
     const intent = { ...final, sig: sig!, ...(form && { form }) };
     const text = intentTextBytes(network, intent);
     if (isSignedOver(intent, text, verify)) {
