@@ -52,6 +52,13 @@ func printUpgrades(w io.Writer, rows []rulechange.Row) {
 	}
 }
 
+const lowerFeeNote = `
+Payments and purchases get the lower fee from their nodes, and x402 sellers accept it by themselves.
+Offline signing, bids, x402 payments and subscriptions keep the rate of their network file. Those programs, and all
+clients of 0.12.0, need the new file from paradox network update to get the lower fee. So do x402 sellers of 0.12.0,
+which refuse the lower fee until then.
+`
+
 const splitUpgrades = `
 Version 5 adds shares and royalties. Members, observers and auditors need release 0.13.0 before the adoption.
 Sellers who will be paid with shares need it too. Other programs of 0.12.0 keep working if they keep their old

@@ -179,6 +179,7 @@ func TestAFeeCanReturnToARateAndARaiseGetsANotice(t *testing.T) {
 
 	s.expect(2, "only members approve", "network", "amend", "--fee-bps", "5", "--home", t.TempDir(), "--node", n.url)
 	s.expect(0, "fee_bps from 20 to 0\n", n.line("network amend --fee-bps 0 --dry-run")...)
+	s.expect(0, "subscriptions keep the rate of their network file", n.line("network amend --fee-bps 0 --dry-run")...)
 	s.expect(0, "fee_bps from 20 to 30\n  notice 7 days", n.line("network amend --fee-bps 30 --dry-run")...)
 	s.expect(0, "amend --fee-bps=30 --notice=172800s\n", n.line("network amend --fee-bps 30 --notice 48h")...)
 

@@ -85,7 +85,7 @@ func (b walletBalanceCmd) Run(ctx context.Context, a *app) error {
 
 		return a.print(has, func(w io.Writer) {
 			has.text(w, t)
-			b.mentionRaisedFee(ctx, w, t, has.Time)
+			b.mentionFee(ctx, w, t, has.Time)
 			b.mentionSuccessor(ctx, w, t, who)
 		})
 	})

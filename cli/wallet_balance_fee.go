@@ -12,10 +12,17 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// mentionRaisedFee prints when old rates of the fee end. A balance needs no node, so without one it goes by the home's
-// file.
-func (b *walletBalanceCmd) mentionRaisedFee(ctx context.Context, w io.Writer, t *vaultClient, now int64) {
-	printRaisedFee(w, t.file, b.latestRules(ctx, t), now)
+// mentionFee prints when old rates of the fee end, and mentions a lower rate than that of the home's file. A balance
+// needs no node, so without one it goes by that file.
+func (b *walletBalanceCmd) mentionFee(ctx context.Context, w io.Writer, t *vaultClient, now int64) {
+	latest := b.latestRules(ctx, t)
+	printRaisedFee(w, t.file, latest, now)
+
+	if latest.FeeBps < t.file.FeeBps {
+		fmt.Fprintf(w, "\nThe network has lowered its fee to %s, and your payments and purchases get that rate.\n"+
+			"Bids and commands with --offline or --nonce pay %s until you run paradox network update.\n",
+			formatRate(latest.FeeBps), formatRate(t.file.FeeBps))
+	}
 }
 
 // latestRules returns the network file with the amendments that a node adds, or else as it is.

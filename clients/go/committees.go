@@ -34,6 +34,8 @@ type committees struct {
 	known atomic.Pointer[epochs.Known]
 	// isServed reports whether a node has said that it is of this network.
 	isServed atomic.Bool
+	// rate comes with the same answers as the committees.
+	rate reportedRate
 
 	mu       sync.Mutex // mu guards the fields below.
 	surveyed time.Time
@@ -81,13 +83,15 @@ func (c *Client) withCommittees(ctx context.Context, f *network.File, fn func(*c
 	defer k.mu.Unlock()
 
 	if time.Since(k.surveyed) >= surveyEvery {
-		for n, told := range c.survey(ctx) {
+		answers := c.survey(ctx)
+		for n, told := range answers {
 			k.hear(f, c.least, c.nodes[n], told)
 		}
 		if err := ctx.Err(); err != nil {
 			return fmt.Errorf("asking for the committee: %w", err)
 		}
 		k.surveyed = time.Now()
+		k.rate.hear(f.Hash(), answers)
 	}
 
 	if k.fork != nil {
@@ -96,10 +100,11 @@ func (c *Client) withCommittees(ctx context.Context, f *network.File, fn func(*c
 	return fn(k)
 }
 
-// toldCommittee is the part of GET /api/network that names the committee.
+// toldCommittee is the part of GET /api/network that names the committee, and the rate of the fee.
 type toldCommittee struct {
 	Hash   intent.Hash     `json:"hash"`
 	Epochs json.RawMessage `json:"epochs"`
+	FeeBps *uint64         `json:"fee_bps"`
 }
 
 // survey asks all nodes at once. The result has nil for a node that does not answer.

@@ -82,7 +82,7 @@ func (c *call) signFirst(j *job) error {
 		return err
 	}
 
-	signed, err := c.sign(j, draft, nonce)
+	signed, err := c.sign(j, c.atLowerRate(j, draft), nonce)
 	if err != nil {
 		return err
 	}
@@ -109,6 +109,7 @@ func (c *call) signFirst(j *job) error {
 
 	j.record = r
 	j.state = r.state()
+	j.state.Renews.Fee = signed.Fee < draft.Fee
 	c.addAttempt(j, signed)
 	c.indexUnnamed(r)
 
@@ -147,6 +148,9 @@ func (c *call) draftFirst(j *job) (draft *intent.Intent, nonce uint64, err error
 // renew adds an attempt to a job's record. That is safe under the same nonce alone.
 func (c *call) renew(j *job) error {
 	old := j.record.last()
+	if j.Code == intent.BadFee || j.Code == intent.FeeRaised {
+		c.fallBack(j)
+	}
 
 	draft, err := j.Draft(old.Nonce)
 	if err != nil {
@@ -164,11 +168,12 @@ func (c *call) renew(j *job) error {
 		draft = &later
 	}
 
-	signed, err := c.sign(j, draft, old.Nonce)
+	signed, err := c.sign(j, c.atLowerRate(j, draft), old.Nonce)
 	if err != nil {
 		return uncertain(err)
 	}
 
+	j.state.Renews.Fee = signed.Fee < draft.Fee
 	c.addAttempt(j, signed)
 
 	return nil

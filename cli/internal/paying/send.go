@@ -130,6 +130,8 @@ type sending struct {
 	doubt error
 	// shown is the nonce under which the user has last seen the intent, or 0.
 	shown uint64
+	// shownFee is the fee with which the user has seen it.
+	shownFee uint64
 }
 
 // run sends the intent, and does so again while the user wants a refusal retried. Other commands can have the outbox in
@@ -224,7 +226,7 @@ func (s *sending) recheck(ctx context.Context, box *client.Outbox) error {
 	return box.Recheck(ctx, s.payer.File.Intents(), s.reference, wait)
 }
 
-// wish returns the wish for the intent. The user is asked only for its first signature.
+// wish returns the wish for the intent. The user is asked only for its first signature, and for one with a higher fee.
 func (s *sending) wish(ctx context.Context) client.Wish {
 	i := &s.intent
 	w := client.Wish{Reference: s.reference, Wallet: i.From, Signer: i.SigningKey(), RenewUnpaid: s.order.Renew}
@@ -239,11 +241,19 @@ func (s *sending) wish(ctx context.Context) client.Wish {
 		}
 
 		shown := s.shown
+		if shown != 0 && draft.Fee > s.shownFee {
+			s.payer.User.Note("The node has refused the lower fee. This signature has the fee of your network file " +
+				"and takes the place of the first, so only one of them can be paid.\n\n")
+
+			shown = 0
+		}
+
 		if shown == 0 {
 			defer s.limit.pause()()
 		}
 
 		s.shown = draft.Nonce
+		s.shownFee = draft.Fee
 
 		return s.payer.User.Sign(ctx, draft, shown, s.Warning)
 	}

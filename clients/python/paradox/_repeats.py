@@ -117,5 +117,5 @@ def _under_its_nonce(client: Sender, key: Keypair, record: Record, draft: Intent
         return last
 
     kept = {name: value for name, value in last.items() if name != "fee"}
-    signed = intent.sign(client.network, key, kept | draft)
+    signed = intent.sign(client._rate.allowing, key, kept | draft)
     return client.outbox.renew(client.network, record, signed).attempts[-1]

@@ -59,6 +59,8 @@ class Connections(unittest.TestCase):
         self.addCleanup(_connections._pool.get().close)
         self.client = Client(f"http://127.0.0.1:{self.server.server_port}", FILE, outbox=Outbox(":memory:"))
         self.addCleanup(self.client.outbox.close)
+        self.client.committee()  # The first payment would ask for the same answer, to learn the rate of the fee.
+        self.server.requests.clear()
 
     def send(self, reference: str) -> None:
         self.assertEqual(self.client.send(KEY, PAYEE, "USDC", "1", reference=reference).state, "pending")

@@ -42,8 +42,8 @@ class NodeUrls(unittest.TestCase):
 
     def test_an_error_names_the_host(self) -> None:
         url = f"http://node.test:8080/{SECRET}"
-        failure = urllib.error.HTTPError(url, 502, "Bad Gateway", {}, io.BytesIO(b"<html>"))
-        with mock.patch("paradox._connections.urlopen", side_effect=failure):
+        failures = [urllib.error.HTTPError(url, 502, "Bad Gateway", {}, io.BytesIO(b"<html>")) for _ in range(2)]
+        with mock.patch("paradox._connections.urlopen", side_effect=failures):
             told = self.error_of(url)
         self.assertIn("node.test:8080", told)
         self.assertNotIn(SECRET, told)

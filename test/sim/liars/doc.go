@@ -12,6 +12,7 @@
 //  3. If the wallet can reach the other three members, it has moved by then too, and the last call succeeds.
 //
 // Fixed stories also let a library open a session, buy and issue at a sole liar. All repeats must keep one nonce.
+// In others, the liar reports a false rate of the fee, which must neither stop a payment nor double it.
 //
 // A seed determines the plot, but not the timing. docs/simulation.md has the commands, and the exceptions
 // to the third promise.

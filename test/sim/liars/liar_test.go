@@ -138,6 +138,8 @@ func (l *liar) makeUp(path string, query url.Values, body []byte, submitted []*i
 		a = l.status(id)
 	case path == "/api/statuses":
 		a = l.statuses(body)
+	case path == "/api/network":
+		a = l.misreportRate(l.hide(l.ask(target)))
 	case path == "/api/user/nonce":
 		a = l.nonce(l.ask(target))
 	case strings.HasSuffix(path, "/history") && l.letsFirstPaymentPass && l.submissions == 0:

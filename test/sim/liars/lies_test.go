@@ -36,6 +36,10 @@ func (l *liar) results(list []*intent.Signed) answer {
 	l.submissions++
 	l.note("the liar answers %s to nonce %d", lie, list[0].Nonce)
 
+	if lie == truth {
+		return l.passOn(list)
+	}
+
 	if lie == "silence" {
 		return answer{}
 	}

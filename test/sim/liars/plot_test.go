@@ -26,6 +26,8 @@ type plot struct {
 	missesAnswer bool
 	// isCrowded means that the program also waits for other payments, so that its client asks for statuses in lists.
 	isCrowded bool
+	// liesOnlyOfRate means that a sole liar ends up passing signatures on, so that the wish must succeed.
+	liesOnlyOfRate bool
 
 	lies lies
 }
@@ -37,6 +39,7 @@ type lies struct {
 	list    string // list is what it does to a list of statuses, whose entries have the lie of status.
 	nonce   string
 	history string
+	rate    string // rate is the fee that it reports, in basis points, or "" for the true one.
 	slander string // slander is what it says against the best bid on a lot.
 	submits string // submits says when the liar passes signatures on.
 	garbles int    // garbles is the percentage of answers in which it also falsifies a drawn field.
@@ -90,6 +93,7 @@ func drawPlot(seed uint64, client string) plot {
 
 	p.isCrowded = oneIn(r, 2) && client != "cli"
 	p.lies.list = pick(r, listLies()...)
+	p.lies.rate = pick(r, "", "", "0", "3", "100")
 
 	return p
 }

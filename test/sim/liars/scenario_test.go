@@ -165,7 +165,9 @@ func (s *story) run() {
 		return
 	}
 
-	if kind, isUnnamed := unnamedKinds()[s.wish]; isUnnamed {
+	if s.liesOnlyOfRate {
+		s.checkFallback()
+	} else if kind, isUnnamed := unnamedKinds()[s.wish]; isUnnamed {
 		s.checkOneNonce(kind)
 
 		return
@@ -194,7 +196,7 @@ func (s *story) run() {
 
 // mustSucceed reports whether the third promise applies. docs/simulation.md gives the reasons for the exceptions.
 func (s *story) mustSucceed() bool {
-	if s.isAlone || s.liar.claimedTwin.Load() {
+	if (s.isAlone && !s.liesOnlyOfRate) || s.liar.claimedTwin.Load() {
 		return false
 	}
 

@@ -86,7 +86,7 @@ func (s *story) pause(calls int) {
 // addressed returns a call with its nodes and its time limit.
 func (s *story) addressed(c call, isAtLiar bool) call {
 	c.Seconds = secondsWithHelp
-	if isAtLiar {
+	if isAtLiar && !s.liesOnlyOfRate {
 		c.Seconds = secondsAtLiar
 	}
 

@@ -9,13 +9,14 @@ import { isTaken, tolerance } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { duplicateOf, withDuplicate } from './duplicates.js';
 import { keepNonceOf } from './holds.js';
+import { allowing, atRate } from './lowerfee.js';
 import { secretName } from './names.js';
 import type { Nonces } from './nonces.js';
 import { asFailedOpening } from './openings.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
 import { decide } from './outboxstate.js';
 import type { Action, Event, Fate, Report } from './outboxstate.js';
-import { isOf, isSameWish } from './plan.js';
+import { feeIn, isOf, isSameWish } from './plan.js';
 import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';
 import type { Finding } from './proofs.js';
@@ -72,6 +73,9 @@ export class Call {
   // How the last call of an opening has ended that this one repeats without a reference.
   private opening: 'failed' | 'uncertain' | undefined;
   private hasTakenNonce = false;
+  // The nodes' rate, if the last draft has a lower fee for it than the file gives.
+  private lowerRate: bigint | undefined;
+  private isFeeRefused = false;
   // The id that the store had when this call last read or wrote the record.
   private storedId: string | undefined;
   // What a shared store has of the wish, and the turn that the last draft was checked for.
@@ -338,8 +342,22 @@ export class Call {
   }
 
   /** Runs the plan's look-up, once per call. */
-  private lookUp(): Promise<void> | undefined {
-    return this.lookedUp ??= this.plan!.lookUp?.();
+  private lookUp(): Promise<void> {
+    const { nodes, signal } = this.inquiry;
+    return this.lookedUp ??= (async () => {
+      await (this.plan!.takesLowerFee && nodes.rates.refresh(() => nodes.committees(signal)));
+      await this.plan!.lookUp?.();
+    })();
+  }
+
+  /** Returns a draft of the wish, at the nodes' rate if the plan allows that. */
+  private build(nonce: bigint, created: bigint): Intent {
+    const { nodes } = this.inquiry;
+    const usual = this.plan!.build(nonce, created);
+    const rate = this.plan!.takesLowerFee && !this.isFeeRefused ? nodes.rates.lower(nodes.order()) : undefined;
+    const draft = atRate(usual, rate);
+    this.lowerRate = feeIn(draft) === feeIn(usual) ? undefined : rate;
+    return draft;
   }
 
   /** Runs the plan's preparation, once per call. */
@@ -361,15 +379,15 @@ export class Call {
     await this.lookUp();
     const { nonce, created } = this.intent;
     const now = await this.inquiry.now();
-    return this.plan!.build(this.plan!.nonce ?? nonce, created > now + tolerance ? now : created);
+    return this.build(this.plan!.nonce ?? nonce, created > now + tolerance ? now : created);
   }
 
   private async draft(nonce: bigint): Promise<Intent> {
     await this.lookUp();
-    let draft = this.plan!.build(nonce, await this.inquiry.now());
+    let draft = this.build(nonce, await this.inquiry.now());
     while (!this.shared && !this.parts.nonces.claimBytes(draft, this.reference)) {
       await this.inquiry.settings.clock.sleep(1000, this.inquiry.signal);
-      draft = this.plan!.build(nonce, draft.created + 1n);
+      draft = this.build(nonce, draft.created + 1n);
     }
 
     this.turn = (await this.plan!.check?.(draft)) ?? undefined;
@@ -379,9 +397,13 @@ export class Call {
   private async sign(draft: Intent, record = this.record, claims: Claims = {}): Promise<void> {
     // A wallet can ignore the signal, and the store's other clients wait for this call.
     const { signal } = this.inquiry;
-    const signing = signIntent(this.network, this.plan!.signer, draft, { signal });
+    const signing = signIntent(allowing(this.network, this.lowerRate), this.plan!.signer, draft, { signal });
     signing.catch(() => undefined);
     const signed = await abortable(signing, signal);
+
+    if (this.lowerRate !== undefined) {
+      this.fate = { ...this.fate, renews: [...this.fate.renews, 'fee'] };
+    }
 
     const attempt = attemptOf(this.network, signed);
     await this.write(this.outgoing(withAttempt(this.network, record, attempt), record), { ...claims, signature: true, turn: this.turn });
@@ -456,6 +478,11 @@ export class Call {
     }
 
     const hint = hintOfRefusal(refusal.code);
+    if (hint.hint === 'wrong_fee' && this.fate.renews.includes('fee')) {
+      this.isFeeRefused = true;
+      this.inquiry.nodes.rates.distrust();
+    }
+
     let unanimous = refusal.unanimous && (this.fate.stage === 'new' || this.fate.stage === 'refused');
     if (!refusal.unanimous) {
       await this.on({ hint: 'unanswered' });

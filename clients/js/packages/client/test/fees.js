@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 
 import { PARADOX_ERROR__CLIENT__UNCERTAIN } from '@phantom-paradox/core';
 
-import { mint, signerOf } from './fake.js';
+import { file, json, mint, network, signerOf } from './fake.js';
 import { fileAt, standingWorld } from './standing.js';
 
 const shop = signerOf('shop').address;
@@ -60,4 +60,51 @@ feeScenarios['a node that lies about the fee cannot get both signatures settled'
   ledger.admit = admit;
   ledger.submit(kept);
   assert.deepEqual([(await updated.pay(wish)).signed.fee, paid()], [1000n, [{ nonce: 1n, fee: 1000n }]]);
+};
+
+/** Makes a node report a rate in basis points, whichever it takes. */
+export function reportRate(node, bps, onRequest = () => {}) {
+  node.network = () => (onRequest(), json({ name: file.name, hash: network.hash, fee_bps: bps, mints: file.mints, max_age: file.maxAge }));
+}
+
+/** Returns a world whose node reports 3 basis points and takes only 10, with the nonces and fees that it has been sent. */
+function atFalseRate(name, store) {
+  const { ledger, device } = standingWorld();
+  const seen = [];
+  const admit = ledger.admit.bind(ledger);
+  Object.assign(ledger, { leastFee: 10n, admit: (intent) => seen.push(intent) && admit(intent) });
+  reportRate(ledger, 3);
+
+  const pay = (client = device(store), more = {}) => client.pay({ signer: signerOf(name), to: shop, mint: mint.symbol, amount: '1', reference: name, ...more });
+  const listed = (intents) => intents.map(({ nonce, fee }) => `${nonce}:${fee}`);
+  return { ledger, seen, pay, client: device(store), sent: () => [...new Set(listed(seen))], paid: () => listed(ledger.settled('pay')) };
+}
+
+feeScenarios['a false rate costs one more signature under the same nonce'] = async (store) => {
+  const { pay, client, sent, paid } = atFalseRate('false rate', store);
+  assert.equal((await pay(client)).resumed, false);
+  await pay(client, { reference: 'after a false rate' });
+  assert.deepEqual([sent(), paid()], [['1:300', '1:1000', '2:1000'], ['1:1000', '2:1000']]);
+};
+
+for (const [stage, wait] of [['has got no answer', 0], ['has expired', 7_200_000]]) {
+  feeScenarios[`a payment at a false rate that ${stage} is paid by one call of a new client`] = async (store) => {
+    const { ledger, pay, sent, paid } = atFalseRate(`false rate that ${stage}`, store);
+    await lose('before', pay, ledger);
+    ledger.outage = undefined;
+    ledger.clock.time += wait;
+
+    await pay(undefined, { renew: true });
+    assert.deepEqual([sent(), paid()], [['1:300', '1:1000'], ['1:1000']]);
+  };
+}
+
+feeScenarios['a lower fee that a node has refused and kept pays the wish'] = async (store) => {
+  const { ledger, seen, pay, sent, paid } = atFalseRate('kept rate', store);
+  ledger.leastFee = 30n;
+  await assert.rejects(pay(), /fee_raised/);
+
+  ledger.leastFee = 3n;
+  ledger.submit([...seen]);
+  assert.deepEqual([(await pay()).signed.fee, sent(), paid()], [300n, ['1:300', '1:1000'], ['1:300']]);
 };

@@ -12,7 +12,7 @@ import * as core from '@phantom-paradox/core';
 import { buyOf, lotData, offerData } from '../dist/bidlinks.js';
 import { attemptOf, isAmong } from '../dist/records.js';
 import { file, json, mint, network, signerOf } from './fake.js';
-import { feeScenarios } from './fees.js';
+import { feeScenarios, reportRate } from './fees.js';
 import { fileAt, standingWorld } from './standing.js';
 import { createTableStore } from './table.js';
 
@@ -43,6 +43,7 @@ test('another key takes over a barred reference across a new file', async () => 
   await assert.rejects(device(store).pay({ ...wish, signer: key }), /unknown_session/);
 
   await device().openSession({ signer: ann, key: spare, mint: mint.symbol, maxVolume: '2', actions: ['pay'] });
+  reportRate(ledger, 30);
   await device(store, fileAt(30)).pay({ ...wish, signer: spare });
   assert.deepEqual(ledger.settled('pay').map(({ signer, fee }) => [signer, fee]), [[spare.address, 3000n]]);
 });
