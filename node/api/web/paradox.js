@@ -4061,8 +4061,8 @@ function readFee(s, file, founders) {
   const least = file.withdrawDelay + file.maxAge.default + noticeMargin;
   return { fee_bps: bps, notice: s.integer("notice", least, least + longestLife) };
 }
-function ratesIn({ founding, amendments = [], feeBps }) {
-  let rates = [{ bps: BigInt(founding?.feeBps ?? feeBps) }];
+function ratesAfter(founders, amendments) {
+  let rates = [{ bps: founders }];
   for (const { fee_bps: next, time, notice = 0 } of amendments) {
     if (next !== void 0) {
       const earlier = rates.map(({ bps, ends: ends2 = BigInt(time + notice) }) => bps >= next ? { bps } : { bps, ends: ends2 });
@@ -4133,7 +4133,7 @@ function networkHash(file) {
   return hashFromBytes(sha256(concatBytes(utf8Bytes("paradox/network/2"), keyBytes(file.programId), Uint8Array.of(file.members.length), ...file.members.flatMap((m) => [keyBytes(m.key), littleEndian(m.weight, 2)]), littleEndian(quorumThreshold(file.members), 4), littleEndian(file.withdrawDelay, 8), littleEndian(file.dropTime, 8), littleEndian(file.gap, 4), keyBytes(file.feeOwner), sha256(networkRest(file)))));
 }
 function networkOf(file) {
-  const rates = ratesIn(file);
+  const rates = ratesAfter(BigInt((file.founding ?? file).feeBps), file.amendments ?? []);
   return {
     name: file.name,
     hash: networkHash(file),
@@ -8128,6 +8128,49 @@ async function readStream(stream) {
   return text3 + decoder2.decode();
 }
 
+// packages/client/dist/lowerfee.js
+var rateHolds = 6e5;
+var atRate = (intent, bps) => bps !== void 0 && (intent.kind === "pay" || intent.kind === "buy") ? withFee(intent, feeAt(bps, totalOf(intent))) : intent;
+var allowing = (network, bps) => bps === void 0 ? network : { ...network, rates: [...ratesOf(network), { bps }] };
+var ReportedRates = class {
+  settings;
+  byNode = /* @__PURE__ */ new Map();
+  heardAt;
+  refusedAt = -Infinity;
+  constructor(settings) {
+    this.settings = settings;
+  }
+  hear(a) {
+    const bps = a.raw("fee_bps");
+    this.byNode.set(a.node, Number.isSafeInteger(bps) && Number(bps) >= 0 ? Number(bps) : Infinity);
+    this.heardAt ??= this.settings.clock.now();
+  }
+  /** Runs a survey of the nodes if the rates are old. Its failure leaves them as they are. */
+  async refresh(survey) {
+    if (this.settings.network.feeBps > 0n && this.heardAt !== void 0 && !this.isRecent(this.heardAt)) {
+      this.heardAt = this.settings.clock.now();
+      await survey().catch(() => void 0);
+    }
+  }
+  /** Makes the next payments use the file's rate, so that a false rate does not cost each of them a second signature. */
+  distrust() {
+    this.refusedAt = this.settings.clock.now();
+  }
+  /**
+   * Returns the rate that most of the nodes that have answered report, if it is below the file's. Of several nodes, two must report it:
+   * one alone could call a payment pending that all others refuse.
+   */
+  lower(nodes) {
+    const reported = nodes.flatMap((node) => this.byNode.get(node) ?? []);
+    const needed = Math.max(Math.floor(reported.length / 2) + 1, Math.min(nodes.length, 2));
+    const agreed2 = reported.find((bps) => reported.filter((other) => other === bps).length >= needed) ?? Infinity;
+    return agreed2 < this.settings.network.feeBps && !this.isRecent(this.refusedAt) ? BigInt(agreed2) : void 0;
+  }
+  isRecent(time) {
+    return Math.abs(this.settings.clock.now() - time) < rateHolds;
+  }
+};
+
 // packages/client/dist/native.js
 var agent = { "user-agent": "node" };
 function hasPlainFetch() {
@@ -8348,6 +8391,7 @@ var Nodes = class {
   settings;
   nodes;
   known;
+  rates;
   preference;
   // A fetch without streams would wait for the end of an event stream, so the client polls instead.
   canStream = true;
@@ -8366,6 +8410,7 @@ var Nodes = class {
     });
     this.crowd = new Crowd(settings);
     this.known = new Committees(settings);
+    this.rates = new ReportedRates(settings);
   }
   /** Returns what is known of the committees, after asking each node that has not told of them for a minute. */
   async committees(signal) {
@@ -8396,6 +8441,7 @@ var Nodes = class {
     const a = await this.fetchJson(node.address, { path: path2, signal });
     sameNetwork(this.settings, a);
     this.known.hear(a);
+    this.rates.hear(a);
     node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
   }
   states() {
@@ -13022,6 +13068,7 @@ var Intents = class {
       isRefund,
       ...identify(kind, wish, { ...rest, reference, renew }, isDerived),
       build,
+      takesLowerFee: kind === "pay" || kind === "buy",
       lookUp: steps.lookUp || kind === "pay" && "shares" in rest ? lookUp : void 0,
       withdraw: (intent) => this.owner(signer, options).cancelAll([{ intent }]),
       release: nonce === void 0 ? (signatures) => this.release(signer, signatures, options) : void 0,
@@ -14345,6 +14392,9 @@ var Call = class {
   // How the last call of an opening has ended that this one repeats without a reference.
   opening;
   hasTakenNonce = false;
+  // The nodes' rate, if the last draft has a lower fee for it than the file gives.
+  lowerRate;
+  isFeeRefused = false;
   // The id that the store had when this call last read or wrote the record.
   storedId;
   // What a shared store has of the wish, and the turn that the last draft was checked for.
@@ -14568,7 +14618,20 @@ var Call = class {
   }
   /** Runs the plan's look-up, once per call. */
   lookUp() {
-    return this.lookedUp ??= this.plan.lookUp?.();
+    const { nodes, signal } = this.inquiry;
+    return this.lookedUp ??= (async () => {
+      await (this.plan.takesLowerFee && nodes.rates.refresh(() => nodes.committees(signal)));
+      await this.plan.lookUp?.();
+    })();
+  }
+  /** Returns a draft of the wish, at the nodes' rate if the plan allows that. */
+  build(nonce, created) {
+    const { nodes } = this.inquiry;
+    const usual = this.plan.build(nonce, created);
+    const rate = this.plan.takesLowerFee && !this.isFeeRefused ? nodes.rates.lower(nodes.order()) : void 0;
+    const draft = atRate(usual, rate);
+    this.lowerRate = feeIn(draft) === feeIn(usual) ? void 0 : rate;
+    return draft;
   }
   /** Runs the plan's preparation, once per call. */
   prepare() {
@@ -14587,23 +14650,26 @@ var Call = class {
     await this.lookUp();
     const { nonce, created } = this.intent;
     const now = await this.inquiry.now();
-    return this.plan.build(this.plan.nonce ?? nonce, created > now + tolerance ? now : created);
+    return this.build(this.plan.nonce ?? nonce, created > now + tolerance ? now : created);
   }
   async draft(nonce) {
     await this.lookUp();
-    let draft = this.plan.build(nonce, await this.inquiry.now());
+    let draft = this.build(nonce, await this.inquiry.now());
     while (!this.shared && !this.parts.nonces.claimBytes(draft, this.reference)) {
       await this.inquiry.settings.clock.sleep(1e3, this.inquiry.signal);
-      draft = this.plan.build(nonce, draft.created + 1n);
+      draft = this.build(nonce, draft.created + 1n);
     }
     this.turn = await this.plan.check?.(draft) ?? void 0;
     return draft;
   }
   async sign(draft, record = this.record, claims = {}) {
     const { signal } = this.inquiry;
-    const signing = signIntent(this.network, this.plan.signer, draft, { signal });
+    const signing = signIntent(allowing(this.network, this.lowerRate), this.plan.signer, draft, { signal });
     signing.catch(() => void 0);
     const signed = await abortable(signing, signal);
+    if (this.lowerRate !== void 0) {
+      this.fate = { ...this.fate, renews: [...this.fate.renews, "fee"] };
+    }
     const attempt = attemptOf(this.network, signed);
     await this.write(this.outgoing(withAttempt(this.network, record, attempt), record), { ...claims, signature: true, turn: this.turn });
   }
@@ -14665,6 +14731,10 @@ var Call = class {
       throw error;
     }
     const hint = hintOfRefusal(refusal2.code);
+    if (hint.hint === "wrong_fee" && this.fate.renews.includes("fee")) {
+      this.isFeeRefused = true;
+      this.inquiry.nodes.rates.distrust();
+    }
     let unanimous = refusal2.unanimous && (this.fate.stage === "new" || this.fate.stage === "refused");
     if (!refusal2.unanimous) {
       await this.on({ hint: "unanswered" });
