@@ -3,11 +3,11 @@
 import { parseAmount } from '@phantom-paradox/core';
 
 import { cannotAfford } from './bank.js';
+import { titleOf } from './cards.js';
 import { news } from './history.js';
 import { accountOf, client, formatMoney, studio, token, withFee } from './network.js';
 import { checkBidCapacity, signedBidsOn } from './outbox.js';
 import { readItem } from './owners.js';
-import { nameOf } from './page/kinds.js';
 import { signerFor, signerOf } from './sessions.js';
 import { save, state } from './state.js';
 import { startTask } from './tasks.js';
@@ -154,11 +154,21 @@ export async function bid(wallet, { id, amount }) {
 
     const auction = auctionAt(id, amount); // Another bid may have come meanwhile.
     const others = auction.bids.filter((other) => other.bidder !== wallet);
+    const outbid = `You were outbid on ${titleOf(auction.item)}: the best bid is now`;
+    tellBidders(others.filter(canWin), `${outbid} ${formatMoney(BigInt(amount))}.`);
     rankBids(auction, [...others, { link, bidder: wallet, amount, key: signer }]);
     save();
   } finally {
     bidding.delete(attempt);
   }
+}
+
+/**
+ * @param {Bid[]} bids
+ * @param {string} message
+ */
+function tellBidders(bids, message) {
+  for (const { bidder } of bids) news.set(bidder, message);
 }
 
 /**
@@ -289,7 +299,7 @@ async function newOwnerOf({ item, seller, link }) {
  * @param {string} reason is empty if there is nothing to tell
  */
 function reportObstacle({ item }, { bidder }, reason) {
-  const start = `Your bid on ${nameOf(item)} cannot win now: `;
+  const start = `Your bid on ${titleOf(item)} cannot win now: `;
   if (reason) news.set(bidder, `${start}${reason}.`);
   else if (news.get(bidder)?.startsWith(start)) news.set(bidder, '');
 }
@@ -313,12 +323,12 @@ async function closeSold(auction, owner, options) {
   }
 
   if (!auction.delisted) {
-    const closed = `The auction of ${nameOf(auction.item)} is closed: the cup was sold elsewhere.`;
+    const closed = `The auction of ${titleOf(auction.item)} is closed: the cup was sold elsewhere.`;
     news.set(auction.seller, closed);
-    for (const { bidder } of auction.bids) {
-      // The new owner may have paid with a bid of an ended auction.
-      if (bidder !== owner) news.set(bidder, `${closed} You pay nothing for your bid.`);
-    }
+
+    // The new owner may have paid with a bid of an ended auction.
+    const others = auction.bids.filter(({ bidder }) => bidder !== owner);
+    tellBidders(others, `${closed} You pay nothing for your bid.`);
   }
   remove(auction);
 }
@@ -347,7 +357,10 @@ async function closeUnsold(auction, options) {
       await client.withdrawBid({ signer: signerOf(bid.signer), bid }, options);
     }
   }
-  news.set(auction.seller, `Your cup ${nameOf(auction.item)} was not sold.`);
+
+  const title = titleOf(auction.item);
+  tellBidders(auction.bids, `${title} was not sold. You pay nothing for your bid.`);
+  news.set(auction.seller, `Your ${title} was not sold.`);
   remove(auction);
 }
 
@@ -361,7 +374,8 @@ async function signedBidsOf({ id, item }) {
  * @param {{ bidder: string, amount: bigint | string }} bid the one that has won
  */
 function removeSold(auction, { bidder, amount }) {
-  const deal = `${nameOf(auction.item)} for ${formatMoney(BigInt(amount))}`;
+  const deal = `${titleOf(auction.item)} for ${formatMoney(BigInt(amount))}`;
+  tellBidders(auction.bids, `Another player bought ${deal}. You pay nothing for your bid.`);
   news.set(bidder, `You bought ${deal}.`);
   news.set(auction.seller, `You sold ${deal}.`);
   remove(auction);

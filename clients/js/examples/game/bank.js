@@ -93,13 +93,17 @@ export async function gift(wallet) {
   if (unpaid.some((debt) => debt.id === id)) return; // Once it is confirmed, it may be spent.
 
   const amount = parseAmount(giftAmount, token);
-  const isEligible = !state.gifted.includes(wallet) && state.gifted.length < maxGifts;
   const ownMoney = funds - stakesHeld() - costOf(unpaid);
-  if (!isEligible || ownMoney < withFee(amount)) throw new Error(cannotAfford(wallet));
+  if (!canGetGift(wallet) || ownMoney < withFee(amount)) throw new Error(cannotAfford(wallet));
 
   state.gifted.push(wallet);
   state.debts.push({ id, to: wallet, amount: `${amount}` });
   save();
+}
+
+/** @param {string} wallet */
+export function canGetGift(wallet) {
+  return state.gifted.length < maxGifts && !state.gifted.includes(wallet);
 }
 
 function stakesHeld() {

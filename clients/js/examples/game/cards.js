@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 
+import { keyOf } from './page/kinds.js';
 import { networkFile } from './settings.js';
 
 /**
@@ -25,6 +26,22 @@ import { networkFile } from './settings.js';
 const maxOutputBytes = 256 << 20;
 
 /**
+ * The cards that the server has read last.
+ * @type {Cards}
+ */
+let current = { sources: [], keys: new Set() };
+
+/**
+ * Returns what players call an item: the name on its card, or else its own.
+ * @param {string} item with or without its issuer
+ */
+export function titleOf(item) {
+  const name = item.slice(item.indexOf('/') + 1);
+  const key = keyOf(name, current.keys);
+  return current.sources.find((source) => source.key === key)?.card.name || name;
+}
+
+/**
  * Copies a folder of pictures, and returns its cards.
  * @param {string} folder
  * @param {string} copy
@@ -44,6 +61,7 @@ export function writeCards(folder, copy) {
   const cards = build({ folder, draft, cache });
   rmSync(copy, { recursive: true, force: true });
   renameSync(draft, copy);
+  current = cards;
   return cards;
 }
 

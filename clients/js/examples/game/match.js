@@ -2,6 +2,7 @@
 // once both are made.
 import { owePot, oweRefund, prize, stakeOf } from './bank.js';
 import { cupsAt } from './display.js';
+import { titleOf } from './cards.js';
 import { news } from './history.js';
 import { formatMoney, stake } from './network.js';
 import { turnSeconds } from './settings.js';
@@ -157,7 +158,7 @@ function finishMatch(match, winner) {
       news.set(player, `${ending} Nobody won, so your stake comes back.`);
     } else if (player === winner) {
       const { amount, item } = owePot(match, player);
-      const winnings = formatMoney(BigInt(amount)) + (item && ` and ${item}`);
+      const winnings = formatMoney(BigInt(amount)) + (item && ` and ${titleOf(item)}`);
       news.set(player, `${ending} You won the match! You get ${winnings}.`);
     } else {
       news.set(player, `${ending} You lost the match.`);

@@ -5,7 +5,8 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 
 import { advanceAuctions, auctionsView, bid, endAuction, list, standingBidsOf } from './auction.js';
-import { cannotAfford, gift, hasCupsLeft, prize } from './bank.js';
+import { canGetGift, cannotAfford, gift, hasCupsLeft, prize } from './bank.js';
+import { bundlePage } from './bundle.js';
 import { writeCards } from './cards.js';
 import { advanceDisplays, cupState, useCup } from './display.js';
 import { dismissNews, importHistory, netting, news, players } from './history.js';
@@ -57,6 +58,7 @@ export function view(wallet) {
     owed: state.debts.filter((debt) => debt.to === wallet && debt.item).length,
     delay: payoutObstacle(),
     hasCupsLeft: hasCupsLeft(),
+    canGetGift: canGetGift(wallet),
     hasPlayed: players.get(wallet) === true,
     auctions: auctionsView(),
     standingBids: standingBidsOf(wallet),
@@ -94,6 +96,9 @@ const filePath =
 
 /** @param {string} path */
 async function serveFile(path) {
+  const bundle = path === 'app.js' && (await bundlePage());
+  if (bundle) return { type: contentTypes.js, body: bundle };
+
   const { module = './page/', file, extension } = filePath.exec(path)?.groups ?? {};
   if (file) {
     const body = await readFile(new URL(file, import.meta.resolve(module))).catch(() => undefined);

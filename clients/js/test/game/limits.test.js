@@ -288,7 +288,7 @@ test('renewals go round the keys and keep a bid, and only bids that can win are 
   await ben.cashOut();
   await until(async () => (await auction()).bids.length === 0);
   assert.equal((await auction()).next, '500000');
-  assert.match((await ben.view()).news, /bid on cup-1 cannot win now: the balance/);
+  assert.match((await ben.view()).news, /bid on Victor's Cup cannot win now: the balance/);
 
   await client.deposit({ signer: ben.signer, mint, amount: '1', feePayer: game.sponsor });
   await until(async () => (await auction()).bids.length === 1);
@@ -415,7 +415,8 @@ test('no bid can be taken once its cup is called unsold', bounded, async (t) => 
   const [auction] = (await ann.view()).auctions;
 
   await client.requestWithdrawal({ ...move, amount });
-  await until(async () => (await ann.view()).news === 'Your cup cup-1 was not sold.');
+  await until(async () => (await ann.view()).news === "Your Victor's Cup was not sold.");
+  assert.equal((await ben.view()).news, "Victor's Cup was not sold. You pay nothing for your bid.");
   await client.cancelWithdrawal(move);
   await until(async () => (await ben.balance()).funds === amount);
 
@@ -443,6 +444,6 @@ test('an auction closes only for a sale, and its buyer does not read that it was
   await ann.sell(ended);
 
   await until(() => game.state().auctions.length === 0);
-  assert.equal((await ben.view()).news, 'You bought cup-1 for 0.5 TUSD.');
+  assert.equal((await ben.view()).news, "You bought Victor's Cup for 0.5 TUSD.");
   assert.doesNotMatch((await ann.view()).news, /not sold/);
 });

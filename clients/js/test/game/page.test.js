@@ -37,7 +37,7 @@ async function buyWith(bot, isWanted) {
   return offer.ask.item;
 }
 
-/** Notes each button that is enabled in the moment in which it takes the place of another. */
+/** Notes each button that takes clicks in the moment in which it takes the place of another. */
 function watchPlaces(page, panel) {
   return page.evaluate((selector) => {
     const layout = () => [...document.querySelectorAll(`${selector} button`)].map((button) => {
@@ -51,7 +51,7 @@ function watchPlaces(page, panel) {
     window.traps = [];
     new MutationObserver(() => {
       const after = layout();
-      const traps = after.filter((now) => !now.button.disabled && before.some((old) => old.action !== now.action && covers(old, now)));
+      const traps = after.filter((now) => !now.button.disabled && !now.button.hasAttribute('data-held') && before.some((old) => old.action !== now.action && covers(old, now)));
       window.traps.push(...traps.map(({ action }) => action));
       before = after;
     }).observe(document.querySelector(selector), { childList: true, subtree: true });
@@ -77,7 +77,7 @@ async function decidingRound({ ann, ben }) {
     await Promise.all([press(ann, 'paper'), press(ben, 'rock')]);
   }
   await sees(ben, 'Your rock met paper, which makes it 0 : 2. You lost the match.');
-  await sees(ann, /You won the match! You get 1\.998 TUSD and cup-1\./);
+  await sees(ann, /You won the match! You get 1\.998 TUSD and cup\./i);
 }
 
 async function buyCups({ game, ann }) {
@@ -115,7 +115,7 @@ async function endAuction({ game, ann, ben, cat }) {
 
   await press(ann, 'End the auction');
   const end = await ann.evaluate((time) => new Date(time).toLocaleTimeString(), 1000 * Number(game.client.readLot(link).expires));
-  await sees(ann, `You ended the auction of ${item.split('/')[1]}, and keep the cup. Its bids stand until ${end}.`);
+  await sees(ann, `You ended the auction of Axe, and keep the cup. Its bids stand until ${end}.`);
   await sees(ben, `Your bid of 0.5 TUSD stands until ${end}`);
   await assert.rejects(cat.post('bid', { id, amount: '1000000' }), /has ended/);
 
@@ -123,6 +123,29 @@ async function endAuction({ game, ann, ben, cat }) {
   await rowOf(ann, item.split('/')[1]).getByRole('button', { name: 'Auction from' }).click();
   await cat.bid(await until(async () => (await cat.view()).auctions[0]));
   await sees(ann, 'Best bid: 0.5 TUSD');
+}
+
+async function outbid(stage) {
+  const { game, ben, cat } = stage;
+  await press(ben, 'Bid 1 TUSD');
+  await sees(ben, 'Your bid: 1 TUSD');
+  const { news, auctions: [auction] } = await cat.view();
+  assert.equal(news, 'You were outbid on Axe: the best bid is now 1 TUSD.');
+
+  // For this page, the auction has ended.
+  const late = await stage.context.newPage();
+  await late.route('**/view', async (route) => {
+    const json = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...json, auctions: json.auctions.map((listed) => ({ ...listed, ends: 0 })) } });
+  });
+  await late.goto(`${game.url}/?player=2`);
+  const end = await late.evaluate((time) => new Date(time).toLocaleTimeString(), auction.expires);
+  await sees(late, `The seller has until ${end} to sell. Otherwise you pay nothing.`);
+  await late.unrouteAll({ behavior: 'ignoreErrors' });
+  await late.close();
+
+  await cat.bid(auction);
+  await sees(ben, 'You were outbid. Best bid: 1.5 TUSD');
 }
 
 async function soldElsewhere({ game, ben, cat, dan }) {
@@ -136,7 +159,7 @@ async function soldElsewhere({ game, ben, cat, dan }) {
   await rowOf(ben, name).getByText('Your bid').waitFor();
   await buyWith(dan, (ask) => ask.item === item && ask.from === cat.address);
 
-  const closed = `The auction of ${name} is closed: the cup was sold elsewhere.`;
+  const closed = 'The auction of Shield is closed: the cup was sold elsewhere.';
   await sees(ben, `${closed} You pay nothing for your bid.`);
   assert.equal(await rowOf(ben, name).count(), 0);
   assert.equal((await cat.view()).news, closed);
@@ -145,12 +168,18 @@ async function soldElsewhere({ game, ben, cat, dan }) {
 async function cashOut({ game, ann }) {
   await settle(game);
   const balance = await ann.innerText('#balance');
+  await ann.route('**/checkCashOut', () => {}, { times: 1 });
+  await Promise.all([ann.waitForRequest('**/checkCashOut'), press(ann, 'Cash out')]);
+  await ann.reload();
+  await sees(ann, 'Cashing out has stopped, and your money is still in the game.');
+
   await press(ann, 'Cash out');
   await sees(ann, `Being cashed out ${balance}`);
   await until(async () => (await game.client.wallet(await ann.innerText('#address'))).entries[0].requested > 0n);
   await settle(game);
   await sees(ann, `You cashed out ${balance} to your own account.`);
   assert.equal(await ann.innerText('#news'), '', 'the message of the last match');
+  assert.equal(await ann.innerText('#stopped'), '', 'the message of the first try');
 }
 
 async function outages({ ben }) {
@@ -236,14 +265,20 @@ test("the game's page says what it knows", { timeout: 5 * deadline }, async (t) 
   for (const page of [ann, ben]) await press(page, 'Join with a practice wallet');
   await sees(ann, 'Axe');
   await t.test('the shelf sells a card whose file has a space in its name', () => sees(ann, /dragon-sword-\d/));
+  await t.test('a new player reads of the gift', () => sees(ann, 'comes with a gift of 10 TUSD'));
+  await t.test('the page is one script', async () => {
+    const loaded = await ann.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
+    assert.deepEqual(loaded.filter((name) => name.endsWith('.js')), [`${game.url}/app.js`]);
+  });
   await t.test('a gift is not cancelled for an entry that is about to count', () => startingBalance(stage));
   await t.test('both players see the deciding round', () => decidingRound(stage));
 
   await buyCups(stage);
   await t.test('an auction names its price first, and moves no other action under the pointer', () => doubleClick(stage));
   await t.test('a seller ends an auction, and its bidder reads how long the bid stands', () => endAuction(stage));
+  await t.test('a bidder reads that it was outbid, and until when the seller can sell', () => outbid(stage));
   await t.test('an auction closes when its cup is sold elsewhere', () => soldElsewhere(stage));
-  await t.test('a cash-out names its amount, and the old message is gone', () => cashOut(stage));
+  await t.test('a cash-out says that a reload has stopped it, and names its amount', () => cashOut(stage));
   await t.test('each figure says when it is not live', () => outages(stage));
   await t.test("the wallet page's auctions can be ended, and move no action under the pointer", () => walletAuctions(stage));
   assert.deepEqual(errors, []);

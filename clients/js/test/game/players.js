@@ -103,7 +103,7 @@ export async function playInBrowsers (t, game) {
   await Promise.all([shoot(ann, 'auction'), shoot(ben, 'auction-phone')]);
   await game.crash();
   await press(ben, 'Sell');
-  await Promise.all([sees(ben, 'You sold cup-2 for 0.5 TUSD.'), sees(ann, 'You bought cup-2 for 0.5 TUSD.')]);
+  await Promise.all([sees(ben, 'You sold Victor\'s Cup for 0.5 TUSD.'), sees(ann, 'You bought Victor\'s Cup for 0.5 TUSD.')]);
   assert.deepEqual(prompts, [], 'the bid');
 
   assert.deepEqual(await game.balances(...wallets), [10_492_500n, 9_470_000n]);

@@ -3,9 +3,8 @@
 import { canSignIntents, watchWallets } from '@phantom-paradox/client';
 import { formatDecimal, shareOf } from '@phantom-paradox/core';
 
-import { Answers, cards, describeCup, termsOf } from './cups.js';
+import { Answers, cards, describeCup, termsOf, titleOf } from './cups.js';
 import { button, byId, element, show, showStatus } from './dom.js';
-import { nameOf } from './kinds.js';
 import { follow } from './live.js';
 import { startingPrice } from './player.js';
 import { NotBought } from './purchases.js';
@@ -49,6 +48,9 @@ const stepTexts = {
 
 // The sponsor pays for a token account only once a wallet has staked.
 const cashNote = 'To cash out without SOL, you must first play a match.';
+
+const stoppedNote =
+  'Cashing out has stopped, and your money is still in the game. To go on, use the button under “Your money on Solana”.';
 
 const cupTexts = {
   notOwned: 'Yours. You can use it after the next settlement.',
@@ -99,6 +101,14 @@ const holdings = { funds: 0n, tokens: 0n };
 
 /** Whether the last button that the player pressed has named a deposit. */
 let hasSeenDeposit = false;
+
+/** Whether this page is cashing out. */
+let isCashingOut = false;
+
+/** Returns the name under which the browser notes a cash-out, so that a reload can tell of it. */
+function cashOutKey() {
+  return `${storagePrefix}cash-out ${player.address}`;
+}
 
 /** @param {bigint | string} amount in base units */
 function money(amount) {
@@ -153,12 +163,15 @@ function spendButton(verb, amount, spend, { value = '' } = {}) {
 }
 
 /** @param {View} view */
-function lobby({ hasCupsLeft, delay }) {
+function lobby({ hasCupsLeft, delay, canGetGift }) {
   const { max_items: maxItems } = player.client.file.params;
   const noCups = `There are no more cups: this network allows the studio ${maxItems} items.`;
+  const gift = `Your first match comes with a gift of ${config.gift} ${player.token.symbol} to play with.`;
+  const isNew = canGetGift && holdings.funds === 0n && holdings.tokens === 0n;
   return [
     element('h2', hasCupsLeft ? 'Two wins take the pot and a cup' : 'Two wins take the pot'),
     spendButton('Play for', config.stake, (deposit) => player.play(deposit)),
+    isNew ? element('p', gift) : '',
     element('p', `The winner gets ${money(config.prize)}. `, hasCupsLeft ? '' : noCups),
     delay ? element('p', `Payouts wait for the studio: ${delay}.`) : '',
   ];
@@ -241,7 +254,7 @@ function ownCupRow(item) {
   const state = cupStates.poll(item);
   const least = `${startingPrice} ${player.token.symbol}`;
   const offer = button(`Auction from ${least}`, () =>
-    untilShown(player.auction(item), `You are auctioning ${nameOf(item)} from ${least}.`),
+    untilShown(player.auction(item), `You are auctioning ${titleOf(item)} from ${least}.`),
   );
 
   if (state !== 'usable') return cupRow(item, state ? cupTexts[state] : 'Yours', offer);
@@ -284,7 +297,7 @@ async function showPurchase(purchase, offer) {
 
   try {
     await purchase;
-    return offer && `You bought ${nameOf(offer.ask.item)} for ${money(offer.ask.amount)}.`;
+    return offer && `You bought ${titleOf(offer.ask.item, offer)} for ${money(offer.ask.amount)}.`;
   } catch (error) {
     if (!(error instanceof NotBought)) throw error;
     unbought = { error, offer };
@@ -344,20 +357,27 @@ function auctionRow(auction) {
   const isSeller = auction.seller === player.address;
   const isLeading = best?.bidder === player.address;
   const whose = isLeading ? 'Your' : 'Best';
+  const isOutbid = !isLeading && auction.bids.some(({ bidder }) => bidder === player.address);
   const price = best
-    ? `${whose} bid: ${money(best.amount)}`
+    ? `${isOutbid ? 'You were outbid. ' : ''}${whose} bid: ${money(best.amount)}`
     : `No bids, starting at ${money(auction.next)}`;
 
   if (selling.has(auction.id)) return cupRow(auction.item, 'It is being sold…', '');
 
   if (Date.now() > auction.ends) {
     if (!best) return cupRow(auction.item, 'Ended without a bid that can win. Closing…', '');
-    if (!isSeller) return cupRow(auction.item, `${price}, ended. It waits for the seller.`, '');
+
+    const deadline = clockTime(auction.expires);
+    if (!isSeller) {
+      const otherwise = isLeading ? ' Otherwise you pay nothing.' : '';
+      const text = `${price}, ended. The seller has until ${deadline} to sell.${otherwise}`;
+      return cupRow(auction.item, text, '');
+    }
 
     const label = `Sell for ${money(best.amount)}`;
     const sell = button(label, () => untilShown(sellCup(auction)), { value: best.link });
     const decline = endButton('Decline', auction);
-    const text = `${price}, ended. Press Sell to take it.${describeRoyalty(auction)}`;
+    const text = `${price}, ended. Press Sell by ${deadline} to take it.${describeRoyalty(auction)}`;
     return cupRow(auction.item, text, sell, decline);
   }
 
@@ -390,7 +410,7 @@ async function sellCup(auction) {
  * @param {Auction} auction
  */
 function endButton(label, { id, item, bids, expires }) {
-  const ended = `You ended the auction of ${nameOf(item)}, and keep the cup.`;
+  const ended = `You ended the auction of ${titleOf(item)}, and keep the cup.`;
   const standing = bids.length > 0 ? ` Its bids stand until ${clockTime(expires)}.` : '';
   const end = () => untilShown(player.post('endAuction', { id }), ended + standing);
   return button(label, end, { value: id + standing });
@@ -450,10 +470,16 @@ async function refreshWallet() {
   const label = requested > 0n ? 'Finish cashing out' : all;
   show('balance', money(funds));
   show('cash', button(label, cashOut, { disabled: funds === 0n && requested === 0n }));
+
+  const hasStopped = localStorage[cashOutKey()] && !isCashingOut && funds + requested > 0n;
+  show('stopped', hasStopped ? stoppedNote : '');
 }
 
 async function cashOut() {
-  const amount = await player.cashOut();
+  localStorage[cashOutKey()] = 'begun';
+  isCashingOut = true;
+  const amount = await player.cashOut().finally(() => (isCashingOut = false));
+  localStorage.removeItem(cashOutKey());
   lastTokensRead.next = 0;
   return `You cashed out ${money(amount)} to your own account.`;
 }
@@ -502,9 +528,10 @@ function offerWallet(name, app) {
 
 // A message has been read once the player goes on to something else.
 document.addEventListener('click', ({ target }) => {
-  if (shownNews && target instanceof HTMLButtonElement) {
-    player.post('dismissNews', { text: shownNews }).catch(console.warn);
-  }
+  if (!player || !(target instanceof HTMLButtonElement)) return;
+
+  if (shownNews) player.post('dismissNews', { text: shownNews }).catch(console.warn);
+  if (!isCashingOut) localStorage.removeItem(cashOutKey());
 });
 
 byId('table').append(element('p', cashNote));

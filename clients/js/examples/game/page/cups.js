@@ -79,6 +79,15 @@ export const cards = new Answers(
 );
 
 /**
+ * Returns what players call a cup: the name on its card, or else its own.
+ * @param {string} item
+ * @param {ItemCard} [answer]
+ */
+export function titleOf(item, answer = cards.poll(item)) {
+  return answer?.card?.name ?? nameOf(item);
+}
+
+/**
  * Returns a picture. Its size is known once it has loaded, so a later one is drawn as pixel art.
  * @param {string} cid
  */
