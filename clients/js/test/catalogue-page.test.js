@@ -84,7 +84,7 @@ async function buyBesideACopy ({ buyer }) {
   await buyer.seesPicture('#deal');
   await buyer.fits('buy');
   await buyer.press('Buy for 6 TUSD');
-  await buyer.sees('#deal', 'It has been sold. It is yours.');
+  await buyer.sees('#deal', 'It is yours.');
   await buyer.sees('#own li:has(img) .domain', domain);
 }
 
@@ -189,7 +189,7 @@ async function loseARaceAndBuyTheNext (stage) {
   await buyer.sees('#deal-asks', /from the studio.*Terms: A new owner/);
   await buyer.fits('missed');
   await buyer.press('Buy for 0.02 TUSD');
-  await buyer.sees('#deal-text', /^It has been sold. It is yours.$/);
+  await buyer.sees('#deal-text', /^It is yours.$/);
   const paidLink = `/wallet${new URL(buyer.page.url()).hash}`;
 
   await buyer.go(kind);
@@ -244,7 +244,7 @@ async function buyWithoutACard ({ buyer, seller }) {
   await buyer.go(`/item/${seller.signer.address}/cup-bronze-1`);
   await buyer.follow('Buy');
   await buyer.press('Buy for 0.1 TUSD');
-  await buyer.sees('#deal', 'It has been sold. It is yours.');
+  await buyer.sees('#deal', 'It is yours.');
   await buyer.page.unrouteAll();
 }
 

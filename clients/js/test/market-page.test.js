@@ -190,10 +190,10 @@ async function buy ({ net, client, ann, bob, cat }) {
   await bob.fits('item');
   await bob.follow('Buy');
   await bob.sees('#deal-facts', ann.signer.address);
-  await bob.sees('#deal', 'you have 100 TUSD');
+  await bob.sees('#deal', 'Your balance here100 TUSD');
   await bob.fits('buy');
   await bob.press('Buy for 20 TUSD');
-  await bob.sees('#deal', 'It has been sold. It is yours.');
+  await bob.sees('#deal', 'It is yours.');
   await bob.fits('bought');
 
   await cat.go(`/item/${item}`);
@@ -288,12 +288,12 @@ async function swap ({ net, browser }) {
   await page.getByRole('button', { name: 'Practice wallet' }).click();
   await page.getByRole('button', { name: 'Get test money' }).click();
   await page.locator('#balances .big', { hasText: /^1000$/ }).waitFor();
-  for (const name of ['Open an entry for GEM', 'Buy for 1 TUSD']) {
+  for (const name of ['Open an account for GEM', 'Buy for 1 TUSD']) {
     await page.locator('#deal button', { hasText: name }).waitFor();
     await page.locator('#signing').waitFor({ state: 'hidden' });
     await page.getByRole('button', { name }).click();
   }
-  await page.locator('#balances .tile', { hasText: /GEM.*3/ }).waitFor();
+  await page.locator('#balances .tile', { hasText: /3GEM/ }).waitFor();
   await page.close();
 }
 

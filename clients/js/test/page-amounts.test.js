@@ -5,7 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import { formatRequestLink } from '@phantom-paradox/client';
 import { createKeypairSigner } from '@phantom-paradox/core';
 
-import { bounded, fill, fits, isIdle, press, sees, startStage, until } from './phone.js';
+import { bounded, fill, fits, isIdle, isPlain, press, sees, startStage, until } from './phone.js';
 
 let stage, client, ann, shop;
 
@@ -24,21 +24,28 @@ const fundsOf = async ({ address }) => (await client.vaultWallet(address)).mints
 
 describe('a withdrawal', () => {
   /** Opens the vault's form while the node reports confirmed payments of so many base units. A real window would end in mid-test. */
-  async function withConfirmed (t, wallet, change) {
+  async function withConfirmed (t, wallet, first) {
+    let change = first;
     const page = await stage.open(t, wallet, stage.address, (tab) => tab.route(({ pathname }) => pathname === `/api/wallets/${wallet.address}`, async (route) => {
       const json = await (await route.fetch()).json();
       for (const entry of json.entries) entry.confirmed = `${Math.max(0, Number(entry.spendable) + change)}`;
       await route.fulfill({ json });
     }));
     await page.click('#vault summary');
-    return page;
+    return Object.assign(page, { confirm: (next) => { change = next; } });
   }
 
   test('of all says what stays because it has not settled', bounded, async (t) => {
     const page = await withConfirmed(t, await stage.counted('paid', 50), 31_000_000);
     await sees(page, '#balances', '81 TUSD can be spent');
     await press(page, 'Withdraw all');
-    await sees(page, '#result', /requested: 50 TUSD.*31 TUSD of confirmed payments stays in the vault, because it has not settled/);
+    await sees(page, '#result', /requested: 50 TUSD.*31 TUSD of confirmed payments stays in your balance, because it has not settled/);
+
+    await page.reload();
+    await sees(page, '#left-behind', /31 TUSD is still in your balance.*You can withdraw it once it has/);
+    await fits(page, 'left-behind');
+    await press(page, 'Keep it here');
+    await page.locator('#left-behind').waitFor({ state: 'hidden' });
   });
 
   test('does not call an entry with confirmed income empty, nor close it', bounded, async (t) => {
@@ -53,13 +60,21 @@ describe('a withdrawal', () => {
     await press(page.locator('#entries'), 'Close');
     await sees(page, '#notice-text', '30 TUSD of confirmed payments');
     assert.equal(page.prompts, 0, 'signatures');
+
+    // Each of these errors goes with its cause.
+    page.confirm(20_000_000);
+    await page.locator('#notice').waitFor({ state: 'hidden' });
+    await press(page, 'Withdraw all');
+    await sees(page, '#mistake', '20 TUSD of confirmed payments');
+    page.confirm(0);
+    await page.locator('#mistake').waitFor({ state: 'detached' });
   });
 
   test('of all leaves out confirmed spending, and a typed amount is not limited by the node', bounded, async (t) => {
     const wallet = await stage.counted('spender', 500);
     const page = await withConfirmed(t, wallet, -101_101_000);
     await press(page, 'Withdraw all');
-    await sees(page, '#result', /requested: 398.899 TUSD.*101.101 TUSD stays in the vault for your confirmed payments/);
+    await sees(page, '#result', /requested: 398.899 TUSD.*101.101 TUSD stays in your balance for your confirmed payments/);
     assert.equal((await fundsOf(wallet)).withdrawal.amount, 398_899_000n);
 
     const other = await withConfirmed(t, await stage.counted('leaver', 500), -101_101_000);
@@ -153,7 +168,7 @@ test('a receive-only entry signs no new payment or purchase, and a repeated one 
   await press(page, 'Pay');
   await sees(page, '#notice-text', 'you have paid only once');
 
-  const cause = 'Your TUSD entry is receive-only, so it cannot pay.';
+  const cause = 'Your TUSD account is receive-only, so it cannot pay.';
   await isIdle(page);
   await fill(page, 'pay', { amount: '25' });
   await sees(page, '#pay-quote', cause);
@@ -169,6 +184,68 @@ test('a receive-only entry signs no new payment or purchase, and a repeated one 
   await page.goto(linkOf({ amount: '25', reference: 'order 4' }));
   await sees(page, '#checkout-quote', cause);
   assert.equal(page.prompts, 1, 'signatures');
+});
+
+test('a checkout shows both amounts and its button at once, and says what a declined prompt has left', bounded, async (t) => {
+  const link = linkOf({ amount: '10', reference: 'order 7', label: 'Daily News', message: 'One issue' });
+  const page = await stage.open(t, await stage.net.fundedWallet('careful'), link);
+  await sees(page, '#checkout-quote', 'Your balance here0 TUSDIn your wallet1,000 TUSD');
+  await isPlain(page, '#checkout-claim', '#checkout-ends', '#checkout-pay');
+  await fits(page, 'checkout-deposit');
+
+  for (const [declines, says] of [
+    [2, /^Your account was opened, but nothing was deposited/],
+    [4, /^Your deposit of 10.01 TUSD went into your balance.*so nothing was paid/],
+  ]) {
+    page.declines = declines;
+    await press(page, 'Deposit 10.01 TUSD and pay');
+    await sees(page, '#notice-text', says);
+  }
+  await press(page, 'Pay');
+  await sees(page, '#checkout-title', /^Paid$/);
+  await isPlain(page);
+});
+
+describe('a purchase', () => {
+  async function offer (item) {
+    await settles(client.issue({ signer: shop.signer, item }));
+    return client.ask({ signer: shop.signer, item, mint: 'TUSD', amount: '1', reference: item });
+  }
+
+  test('has one state while the page still takes its offer for open', bounded, async (t) => {
+    const { id } = await offer('lamp');
+    const page = await stage.open(t, ann, `${stage.address}#buy:${id}`);
+    await sees(page, '#deal-asks', 'Buy for 1 TUSD');
+
+    const json = await (await fetch(`${stage.net.nodes[0]}/api/intents/${id}`, until())).json();
+    await page.route(`**/api/intents/${id}*`, (route) => route.fulfill({ json }));
+    await page.route('**/api/asks?*', () => {});
+    await settles(client.buy({ signer: ann.signer, ask: id, mint: 'TUSD', amount: '1' }));
+    await sees(page, '#deal-text', /^It is yours.$/);
+    assert.equal(await page.locator('#deal-asks li').count(), 0, 'the offers');
+  });
+
+  test('of a withdrawn offer is not asked about for ever', bounded, async (t) => {
+    const { id, signed } = await offer('bowl');
+    const page = await stage.open(t, ann, `${stage.address}#buy:${id}`);
+    await page.route('**/api/intents', async (route) => {
+      await settles(client.cancel({ signer: shop.signer, intent: signed }));
+      await route.fulfill({ status: 422, json: { results: [{ id: null, code: 'unknown_ask', field: 'ask', detail: 'is gone' }] } });
+    }, { times: 1 });
+    await press(page.locator('#deal'), 'Buy for 1 TUSD');
+    await sees(page, '#notice-text', 'is no longer open');
+
+    // The page polls its account every 2 s, and the link every 3 s.
+    const poll = () => page.waitForRequest((request) => request.url().includes(`/api/wallets/${ann.address}`));
+    const asked = [];
+    page.on('request', (request) => asked.push(request.url()));
+    for (let tries = 0; tries < 4; tries++) {
+      asked.length = 0;
+      await poll().then(poll).then(poll);
+      if (!asked.some((url) => url.includes(id))) break;
+    }
+    assert.deepEqual(asked.filter((url) => url.includes(id)), [], 'the questions about the offer');
+  });
 });
 
 describe('a session', () => {
@@ -222,6 +299,15 @@ describe('the page', () => {
 
     await page.unrouteAll();
     await sees(page, '#notice-text', 'The node answers again');
+  });
+
+  test('shows news with an address as one paragraph', bounded, async (t) => {
+    const page = await stage.open(t, ann);
+    await fill(page, 'pay', { to: shop.address, amount: '1' });
+    await press(page, 'Pay');
+    await sees(page, '#result', 'Paid 1 TUSD');
+    assert.equal(await page.locator('#result .ends').evaluate((name) => getComputedStyle(name).display), 'inline');
+    await isPlain(page);
   });
 
   test('shows a label of 64 characters in a few lines', bounded, async (t) => {

@@ -157,7 +157,7 @@ describe('a request', () => {
     await fits(payee, 'request-paid-twice');
     await press(second, 'Refund');
     assert.equal(await payee.inputValue('#pay [name=to]'), bob.address);
-    await press(payee, 'Pay');
+    await press(payee.locator('#pay'), 'Refund');
     await sees(pages[1], '#checkout-payments li', /yours.*Refunded/);
     await sees(pages[0], '#checkout-state', 'has been refunded');
   });
@@ -173,8 +173,8 @@ describe('a request', () => {
   test('tells a payee that it has no entry, and opens one', bounded, async (t) => {
     const page = await open(t, await net.fundedWallet('newcomer'));
     await page.click('#tab-request');
-    await sees(page, '#request', 'You have no entry for TUSD');
-    await press(page, 'Open my entry');
+    await sees(page, '#request', 'You have no account for TUSD');
+    await press(page, 'Open my account');
     await page.locator('#request-entry').waitFor({ state: 'hidden' });
   });
 
@@ -355,7 +355,7 @@ describe('the vault', () => {
     await Promise.all([page.waitForRequest('**/api/vault/transactions'), press(page, button)]);
 
     await page.reload();
-    await press(page, button);
+    await press(page, 'Continue and pay');
     await sees(page, '#signing-text', /Solana does not show your deposit of 9.01 TUSD, which may never have been sent.*until \d/);
   });
 

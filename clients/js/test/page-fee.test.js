@@ -26,14 +26,14 @@ const halveFee = (page) => page.route('**/network.json', async (route) => {
 
 const openOutdated = (t, wallet, link) => stage.open(t, wallet, link, halveFee);
 
-/** Presses Pay before and after a reload, and returns the nonce of the signature that was refused. */
-async function payAcrossReload (page) {
-  await press(page, 'Pay');
+/** Presses a button before and after a reload, and returns the nonce of the signature that was refused. */
+async function payAcrossReload (page, name = 'Pay') {
+  await press(page, name);
   await sees(page, '#notice-text', 'The network has changed its fee. Reload the page');
   const refused = await page.evaluate(() => Object.values(localStorage).join().match(/kind: pay.*?nonce: (\d+)/)[1]);
 
   await page.reload();
-  await press(page, 'Pay');
+  await press(page, name);
   return BigInt(refused);
 }
 
@@ -68,7 +68,7 @@ test('so does a refund', bounded, async (t) => {
   const page = await openOutdated(t, shop);
   await page.click('#tab-request');
   await press(page.locator('#received li', { hasText: 'order 2' }), 'Refund');
-  const nonce = await payAcrossReload(page);
+  const nonce = await payAcrossReload(page, 'Refund');
   await sees(page, '#intents li', /Refund of “order 2”.*It is settled/);
   assert.deepEqual(await paymentsOf(shop, ann, `refund ${id.slice('bafkrei'.length)}`), [[4000n, nonce]]);
 });

@@ -184,7 +184,7 @@ test('a refused payment is not shown as open, and no reload sends it', bounded, 
   await page.route('**/api/intents', (route) => route.fulfill({ status: 422, json: { results } }));
   await fill(page, 'refused');
   await press(page, 'Pay');
-  await sees(page, '#notice-text', 'has no entry');
+  await sees(page, '#notice-text', 'has no account');
 
   await page.unrouteAll();
   await page.reload();

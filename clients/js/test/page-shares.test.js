@@ -73,7 +73,7 @@ test('a checkout shows and pays each part, and each payee refunds its own', boun
     const { page, row } = await receivedRow(t, wallet, received);
     await fits(page, `split-received-${wallet === ben ? 'seller' : 'platform'}`);
     await press(row, 'Refund');
-    await press(page, 'Pay');
+    await press(page.locator('#pay'), 'Refund');
     await sees(page, '#intents li', /Refund of “order 1”.*It is settled/);
     await sees(buyer, '#checkout-state', then);
     await fits(buyer, `split-refunded-${wallet === ben ? 'partly' : 'fully'}`);

@@ -8,7 +8,7 @@ import {
 import { createSubscriptions } from '@phantom-paradox/client/subscriptions';
 import { createKeypairSigner } from '@phantom-paradox/core';
 
-import { bounded, fill, fits, isIdle, press, sees, startStage, until } from './phone.js';
+import { bounded, fill, fits, isIdle, isPlain, press, sees, startStage, until } from './phone.js';
 
 const secret = 'the secret of the shop, which has 32 bytes';
 let stage, client, shop, merchant;
@@ -74,7 +74,7 @@ describe('the session form', () => {
     assert.equal(first.expires - first.standing.start, 366 * 86_400, 'the life');
 
     await stage.pay({ signer: key }, shop, '2', { from: owner.address });
-    await sees(page, '#keys li', /has spent 2.002 TUSD of 5 TUSD for this day.*renews on/);
+    await sees(page, '#keys li', /^\S+2.998 TUSD left today. It has spent 2.002 TUSD of 5 TUSD.*renews on/);
     await press(page, 'Change');
     await sees(page, '#open-text', 'up to 5 TUSD each day');
     await fill(page, 'open', { maxVolume: '8' });
@@ -82,6 +82,9 @@ describe('the session form', () => {
     await press(page, 'Change the terms');
     const [second] = await sessionsOnce(owner, ([{ maxVolume }]) => maxVolume === 8_000_000n);
     assert.deepEqual([second.used, second.expires, second.standing.payees, second.actions], [2_002_000n, first.expires, [shop.address], first.actions]);
+
+    await settles(client.setBudget({ signer: owner.signer, key: key.address, mint: 'TUSD', maxVolume: '2', period: 'day', payees: [shop.address] }));
+    await sees(page, '#keys li', 'Nothing left today. It has spent 2.002 TUSD, and its limit is now 2 TUSD.');
   });
 
   test('extends a budget with a change if the longest life is chosen', bounded, async (t) => {
@@ -124,36 +127,87 @@ describe('a subscription', () => {
     const label = '<b>Daily</b> News';
     const link = merchant.create('reader', { ...plan, label, message: '<img src=x> All articles', returnUrl: 'https://news.example/thanks' });
     const page = await stage.open(t, { file, address }, link);
-    await sees(page, '#subscribe-funds', 'You sign three times');
+    await sees(page, '#subscribe-funds', 'You confirm three times');
     assert.equal(await page.innerText('#checkout-label'), label);
-    assert.match(await page.textContent('#subscribe'), /10 TUSD each month[^]*<img src=x> All[^]*At most10.1 TUSD each month[^]*at most 12, or 121.2 TUSD in all/);
+    assert.match(await page.innerText('#subscribe'), /10 TUSD a month\s+First payment now. Next payment on \d[^]*<img src=x> All/);
+    assert.match(await page.textContent('#subscribe-terms'), /Your balance here0 TUSDIn your wallet1,000 TUSD/);
+    assert.match(await page.innerText('#subscribe-consent'), /up to 10.1 TUSD a month .* until \d/);
+    assert.match(await page.textContent('#subscribe-limits'), /at most 121.2 TUSD, in 12 payments/);
+    assert.equal(await page.innerText('#subscribe-approve'), 'Deposit 30.03 TUSD and subscribe');
+    await isPlain(page, '#subscribe-consent', '#subscribe-approve');
     await fits(page, 'subscribe');
     assert.equal(page.prompts, 0, 'signatures before the press');
 
+    // The person signs the deposit, and declines the approval.
+    await page.selectOption('#subscribe-periods', { label: '1 month' });
+    page.declines = 3;
     await press(page, 'Deposit 10.01 TUSD and subscribe');
+    await sees(page, '#notice-text', /^Your deposit of 10.01 TUSD went into your balance.*so nothing was paid/);
+    await press(page, 'Subscribe');
     await sees(page, '#subscribe-title', 'Subscribed');
+    await sees(page, '#subscribe-state', 'Your balance covers this payment only.');
     await sessionsOnce({ address }, (listed) => listed.length === 1);
     const charge = await merchant.charge('reader', plan, until());
     assert.deepEqual([charge.state, charge.wallet], ['paid', address]);
-    await sees(page, '#subscribe-state', 'The next charge can come on');
+    await sees(page, '#subscribe-state', 'Next payment on');
+    await sees(page, '#subscribe-short', /will not cover the next payment.*Add 30.03 TUSD for 3 months/);
+    assert.equal(await page.getAttribute('body', 'data-checkout'), 'open', 'the stage, which has no green tick');
+    await isPlain(page, '#subscribe-short button');
     await fits(page, 'subscribed');
 
     await page.getByRole('link', { name: 'Go to my wallet' }).click();
-    await sees(page, '#subscribed li', /10 TUSD each month to .*<b>Daily<\/b> News.*next charge can come on.*needs 10.01 TUSD.*at most 10.1 TUSD each month with fees/);
+    await sees(page, '#subscribed li', /<b>Daily<\/b> News.*10 TUSD a month to .*Next payment on.*needs 10.01 TUSD.*at most 10.1 TUSD each month with fees/);
     await sees(page, '#intents li', /10 TUSD.*Subscription from/);
+    await isPlain(page, '#subscribed .shortfall button');
     await fits(page, 'subscriptions');
 
+    // A month later, the merchant's charge finds no money.
+    const later = await stage.open(t, { file, address }, stage.address, (tab) => tab.clock.setSystemTime(Date.now() + 32 * 86_400_000));
+    await sees(later, '#subscribed li', /payment is due now.*does not cover the payment that is due.*Add 30.03 TUSD/);
+
+    await press(page, 'Add 30.03 TUSD for 3 months');
+    await sees(page, '#subscribed li', 'Your balance covers the next 3 payments.');
+    await isIdle(page);
+
     await page.goto(merchant.create('reader', { ...plan, amount: '12' }));
-    await sees(page, '#subscribe-terms', /You now have10 TUSD each month.*You would have12 TUSD each month/);
+    await sees(page, '#subscribe-terms', /You now have10 TUSD a month.*You would have12 TUSD a month/);
     await fits(page, 'new-price');
     await press(page, 'Approve the new terms');
     await sessionsOnce({ address }, ([{ maxVolume }]) => maxVolume === 12_120_000n);
 
     await isIdle(page);
-    await press(page, 'End the subscription');
+    await press(page, 'Cancel the subscription');
     await sessionsOnce({ address }, (listed) => listed.length === 0);
-    await sees(page, '#subscribe-title', /^Subscription$/);
-    assert.equal(page.prompts, 5, 'signatures: the entry, the deposit, two approvals and the end');
+    assert.equal(page.prompts, 7, 'prompts: the entry, two deposits, three approvals and the end');
+
+    const other = await stage.open(t, { file, address }, link);
+    await sees(other, '#subscribe .bill', /Cancelled[^]*Paid until \d+ \w+ \d+\. You will not be charged again/);
+    assert.deepEqual(await other.locator('#subscribe button:visible').allInnerTexts(), ['Subscribe again']);
+    await fits(other, 'subscription-cancelled');
+    await other.getByRole('link', { name: 'Go to my wallet' }).click();
+    await sees(other, '#subscribed li', /Cancelled. Paid until \d/);
+  });
+
+  test('notices that the wallet was funded, and deposits once for three periods across a reload', bounded, async (t) => {
+    const wallet = await stage.net.fundedWallet('late reader');
+    const { address } = wallet.signer;
+    const isEmpty = (tab) => tab.route(`**/api/vault/wallets/${address}`, async (route) => {
+      const json = await (await route.fetch()).json();
+      await route.fulfill({ json: { ...json, mints: json.mints.map((held) => ({ ...held, tokens: '0' })) } });
+    });
+    await client.openEntry({ signer: wallet.signer, mint: 'TUSD' }, until());
+    const page = await stage.open(t, wallet, merchant.create('late reader', plan), isEmpty);
+    await sees(page, '#subscribe-terms', 'In your wallet0 TUSD');
+    await page.unrouteAll({ behavior: 'wait' });
+
+    await page.route('**/api/vault/transactions', () => {});
+    const [request] = await Promise.all([page.waitForRequest('**/api/vault/transactions'), press(page, 'Deposit 30.03 TUSD and subscribe')]);
+    await page.reload();
+    await press(page, 'Continue and subscribe');
+    await sees(page, '#signing-text', 'Solana does not show your deposit');
+    await fetch(request.url(), { method: 'POST', headers: request.headers(), body: request.postData(), ...until() });
+    await sees(page, '#subscribe-state', 'The first payment is due now. Your balance covers the next 3 payments.');
+    assert.equal(page.prompts, 2, 'signatures: the deposit and the approval');
   });
 
   test('is approved with one button, and ended in the list of another browser', bounded, async (t) => {
@@ -164,8 +218,8 @@ describe('a subscription', () => {
     assert.equal(page.prompts, 1, 'signatures');
 
     const other = await stage.open(t, customer);
-    await sees(other, '#subscribed li', /10 TUSD each week.*can come at any time/);
-    await press(other, 'End it');
+    await sees(other, '#subscribed li', /10 TUSD a week.*first payment is due now/);
+    await press(other, 'Cancel');
     await sessionsOnce(customer, (listed) => listed.length === 0);
     await other.locator('#subscriptions').waitFor({ state: 'hidden' });
   });
@@ -180,7 +234,9 @@ describe('a subscription', () => {
 
     const page = await stage.open(t, customer, link);
     await sees(page, '#subscribe-state', 'You have this subscription on other terms');
-    await sees(page, '#subscribe-terms', `9 TUSD to${shop.address}1 TUSD to${platform.address}`);
+    await sees(page, '#subscribe-parts', /gets9 TUSD.*gets1 TUSD/);
+    await sees(page, '#subscribe-consent', 'can change who gets what');
+    assert.match(await page.textContent('#subscribe-limits'), new RegExp(`To${shop.address}Also to${platform.address}`));
     await fits(page, 'subscribe-shares');
     await press(page, 'Approve the new terms');
     await sessionsOnce(customer, ([{ standing }]) => standing.payees.length === 2);
@@ -195,7 +251,7 @@ describe('a subscription', () => {
     assert.deepEqual(await recovered.charge('member', shared, until()), want, 'the answer after a lost outbox');
 
     await page.getByRole('link', { name: 'Go to my wallet' }).click();
-    await sees(page, '#subscribed li', /10 TUSD each month to \S+ and \S+Letters/);
+    await sees(page, '#subscribed li', /LettersThe name is not verified.10 TUSD a month to \S+ and \S+/);
   });
 
   test('stays with its first wallet, and says so if its link was damaged', bounded, async (t) => {

@@ -28,6 +28,16 @@ export async function fits (page, name) {
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), phone.viewport.width, `the width of ${name}`);
 }
 
+/** Checks that some elements are on the phone's first screen, and that the page shows no word of the protocol. */
+export async function isPlain (page, ...selectors) {
+  await page.evaluate(() => window.scrollTo(0, 0));
+  for (const selector of selectors) {
+    const { y, height } = await page.locator(selector).first().boundingBox();
+    assert.ok(y + height <= phone.viewport.height, `${selector} ends at ${y + height}, want it on the first screen`);
+  }
+  assert.doesNotMatch(await page.innerText('body'), /\b(entry|entries|heights?|committee|vault|intents?|rent)\b/i);
+}
+
 /** Starts a network and a browser. */
 export async function startStage (...flags) {
   const net = await startNetwork(['--members', '1', '--observers', '0', '--window', '1s', ...flags]);
@@ -47,7 +57,10 @@ export async function startStage (...flags) {
     return { ...wallet, address: wallet.signer.address };
   }
 
-  /** Opens the page with a wallet. `page.prompts` counts the signatures, and `prepare` runs before the page loads. */
+  /**
+   * Opens the page with a wallet. `page.prompts` counts the signatures, the wallet declines the one with the number
+   * `page.declines`, and `prepare` runs before the page loads.
+   */
   async function open (t, wallet, link = address, prepare = async () => {}) {
     const page = await browser.newPage(phone);
     const errors = [];
@@ -61,7 +74,10 @@ export async function startStage (...flags) {
     });
 
     page.prompts = 0;
-    if (wallet) await addWallet(page, wallet.file, { prompt: () => { page.prompts++; } });
+    const prompt = () => {
+      if (++page.prompts === page.declines) throw new Error('User rejected the request.');
+    };
+    if (wallet) await addWallet(page, wallet.file, { prompt });
     await prepare(page);
     await page.goto(link);
     if (wallet) await press(page, 'Ghost');

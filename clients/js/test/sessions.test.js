@@ -109,7 +109,7 @@ test('the wallet page opens a session that spends at once, and ends it', bounded
   await page.locator('#balances .big', { hasText: /^1000$/ }).first().waitFor();
 
   const key = keyOf(3);
-  await page.getByRole('tab', { name: 'Sessions' }).click();
+  await page.getByRole('tab', { name: 'Budgets' }).click();
   await page.fill('#open [name=key]', key.address);
   await page.fill('#open [name=maxVolume]', '2');
   await page.selectOption('#open [name=mint]', { label: 'TUSD' });

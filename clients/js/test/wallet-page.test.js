@@ -138,7 +138,7 @@ async function open (t, { offchain = false, hash = '', wallet = payer, refusals 
   const answer = await page.goto(`${net.nodes[0]}/wallet${hash}`);
   assert.match(answer.headers()['content-security-policy'], /default-src 'none'.*connect-src 'self'/);
   await page.getByRole('button', { name: 'Ghost' }).click();
-  await page.locator('#outside', { hasText: 'Outside the vault' }).waitFor({ state: 'attached' }); // it is behind its summary
+  await page.locator('#outside', { hasText: 'In your wallet' }).waitFor({ state: 'attached' }); // it is behind its summary
   t.after(() => {
     // Browsers log an answer that refuses something as an error of the page.
     const refused = errors.filter((e) => e.includes('status of 422'));
@@ -246,7 +246,7 @@ test('a payment is signed, followed to final, and its receipt checked; a wallet 
 test('a payment whose connection is lost after signing is sent again, and not signed anew', bounded, async (t) => {
   const page = await visit(t, `${net.nodes[0]}/wallet`, {});
   await page.getByRole('button', { name: 'Ghost' }).click();
-  await page.locator('#outside', { hasText: 'Outside the vault' }).waitFor({ state: 'attached' });
+  await page.locator('#outside', { hasText: 'In your wallet' }).waitFor({ state: 'attached' });
   const before = await balance(payee);
   await page.route('**/api/intents', (route) => route.abort());
   await pay(page, '0.3');
@@ -280,7 +280,7 @@ test('after a reload, Activity shows a payment whose connection was lost, with a
 test('a browser whose clock is wrong signs nothing', bounded, async (t) => {
   const page = await visit(t, `${net.nodes[0]}/wallet`, {});
   await page.getByRole('button', { name: 'Ghost' }).click();
-  await page.locator('#outside', { hasText: 'Outside the vault' }).waitFor({ state: 'attached' });
+  await page.locator('#outside', { hasText: 'In your wallet' }).waitFor({ state: 'attached' });
   await page.evaluate(() => {
     const now = Date.now;
     Date.now = () => now() + 3_600_000;
@@ -394,12 +394,13 @@ test('a checkout says who and what for as text, expires, leads back, and ends wi
   };
   const link = linkTo(payee, request);
   const visitor = await onPhone(t, link);
-  await sees(visitor, '#checkout-claim', "The link's own claim");
+  await sees(visitor, '#checkout-claim', 'is not verified');
   assert.equal(await visitor.getByRole('heading', { level: 1 }).innerText(), 'Café <b>Rosa</b>');
   assert.doesNotMatch(await visitor.innerText('body'), /\w{32}/, 'a key or a hash in view');
   await sees(visitor, '#checkout-details', /Two coffees & a cake\ufffdPay by/);
   await picture(visitor, 'checkout-labelled');
-  await visitor.locator('#checkout-summary', { hasText: payee.signer.address.slice(-4) }).click();
+  await sees(visitor, '#checkout-ends', payee.signer.address.slice(-4));
+  await visitor.click('#checkout-summary');
   await sees(visitor, '#checkout-to', payee.signer.address);
   await sees(visitor, '#checkout-keys', client.network.hash);
   await picture(visitor, 'checkout-unfolded');
@@ -572,13 +573,14 @@ test('a wallet deposits, is paid by reference, and takes money out again', bound
     await row.getByRole('button', { name: 'Refund' }).click();
     assert.equal(await page.locator('#pay [name=to]').inputValue(), payer.signer.address);
     assert.equal(await page.locator('#pay [name=amount]').inputValue(), left);
+    assert.doesNotMatch(await page.innerText('#pay'), /Note/, 'the form of a refund');
     if (part === '0.25') {
       await page.locator('#pay [name=amount]').fill('0.4');
-      await press(page, 'Pay');
+      await press(page, 'Refund');
       await page.locator('#notice-text', { hasText: 'more than the 0.3 TUSD that its other refunds leave' }).waitFor();
     }
     await page.locator('#pay [name=amount]').fill(part);
-    await press(page, 'Pay');
+    await press(page, 'Refund');
     await page.waitForFunction(() => document.querySelector('#pay [name=amount]').value === '');
 
     await page.getByRole('tab', { name: 'Request' }).click();
@@ -663,7 +665,7 @@ test('an item is offered, sold and shown; a session is opened and ended', bounde
   await picture(page, 'market');
   assert.deepEqual((await client.wallet(payer.signer.address)).items, [`${payee.signer.address}/sword`]);
 
-  await page.getByRole('tab', { name: 'Sessions' }).click();
+  await page.getByRole('tab', { name: 'Budgets' }).click();
   await page.locator('#open [name=key]').fill(other.signer.address);
   await page.locator('#open [name=maxVolume]').fill('100');
   await page.getByRole('button', { name: 'Open the session' }).click();
@@ -736,7 +738,7 @@ test('the page also works as files on another server, and an address that become
   let network = await readFile(join(net.home, 'network.json'), 'utf8');
   const page = await visit(t, await serveFiles(t, () => network), {});
   await page.getByRole('button', { name: 'Ghost' }).click();
-  await page.locator('#outside', { hasText: 'Outside the vault' }).waitFor({ state: 'attached' });
+  await page.locator('#outside', { hasText: 'In your wallet' }).waitFor({ state: 'attached' });
   await pay(page, '0.1');
   await settled(page);
   assert.match(await page.locator('#intents a').first().getAttribute('href'), new RegExp(`^${net.nodes[0]}/intent/`));
@@ -752,7 +754,7 @@ test('a payment beyond the balance is warned of, waits, and can be cancelled lik
   const before = await balance(payee);
   await pay(page, '1250');
   await sees(page, '#entry-text', 'Check the amount');
-  await sees(page, '#pay-quote', /Network fee1.25 TUSDTotal1,251.25 TUSDYour balance\d.* TUSD short/);
+  await sees(page, '#pay-quote', /Network fee1.25 TUSDTotal1,251.25 TUSDYour balance here\d.* TUSD short/);
   await picture(page, 'short');
   assert.equal(await pending(other), 0);
 
@@ -760,7 +762,7 @@ test('a payment beyond the balance is warned of, waits, and can be cancelled lik
   await sees(page, '#notice-text', 'is waiting for funds');
   const row = page.locator('#intents li', { hasText: 'Pay 1,250' });
   await row.getByText(/it needs 1,251.25 TUSD, and the wallet can spend \d/).waitFor();
-  await row.getByText(/pending at \d of 4 members/).waitFor();
+  await row.getByText(/pending at \d of 4 nodes/).waitFor();
   await page.locator('#pay [name=amount]').fill('0.1');
   await page.locator('#pay .warning', { hasText: 'Earlier payments that are still waiting need 1,251.25 TUSD' }).waitFor();
   assert.match(await page.textContent('#waiting'), /Payments of 1,251.25 TUSD are waiting/, 'the warning in the deposit form');
@@ -797,7 +799,7 @@ test('a payee without an entry gets one from the payer, who sees the price first
   const stranger = { signer: await createKeypairSigner(crypto.getRandomValues(new Uint8Array(32))) };
   await payTo(stranger.signer.address);
   await page.locator('#entry-text', { hasText: /costs you at most 0\.00\d+ SOL/ }).waitFor();
-  assert.match(await page.textContent('#entry-text'), /stays in the vault, so an exchange does not get it/);
+  assert.match(await page.textContent('#entry-text'), /stays in this network, so an exchange does not get it/);
   await picture(page, 'entry');
   await page.evaluate(() => { window.ghost = { refuses: true }; });
   await page.getByRole('button', { name: 'Open it and pay' }).click();
@@ -861,12 +863,12 @@ test('an owner closes an entry that has become empty, and its rent goes back to 
   const pressEntry = (name) => press(page, name, row);
   const refused = async (why) => { await pressEntry('Close'); await page.locator('#notice-text', { hasText: why }).waitFor(); };
   const payerEnds = payer.signer.address.slice(-4);
-  await row.getByText(new RegExp(`0.00075168 SOL of rent would go back to .*${payerEnds}`)).waitFor();
-  await refused('You have an item, and this is your last entry');
+  await row.getByText(new RegExp(`0.00075168 SOL for opening it would go back to .*${payerEnds}`)).waitFor();
+  await refused('You have an item, and this is your last account');
 
   const { id } = await client.ask({ signer: owner.signer, item: 'shield', mint: 'TUSD', amount: '0.5', reference: crypto.randomUUID() });
   await settle(await client.buy({ signer: payer.signer, ask: id, mint: 'TUSD', amount: '0.5' }));
-  await refused('The entry holds 0.5 TUSD');
+  await refused('The account holds 0.5 TUSD');
   await page.locator('#move [name=mint]').selectOption('TUSD');
   await page.locator('#move [name=amount]').fill('0.5');
   await page.getByRole('button', { name: 'Withdraw', exact: true }).click();
@@ -908,7 +910,7 @@ test('a shop makes its entry receive-only, is paid, withdraws, and lets it pay a
   assert.deepEqual([replaced.tokens - tokens, replaced.withdrawal.amount], [250_000n, 500_000n]);
 
   await row.getByRole('button', { name: 'Make receive-only' }).click();
-  await row.getByText('receive-only; no quorum can debit it').waitFor();
+  await row.getByText('receive-only; only you can take money out').waitFor();
   await page.locator('#balances', { hasText: 'receive-only' }).waitFor();
   await assert.rejects(request('0.1'), /receive-only/);
 

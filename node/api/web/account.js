@@ -3,7 +3,7 @@ import { copies, short } from "./controls.js";
 import { at } from "./dom.js";
 import { leadToNode } from "./links.js";
 import { client, sol } from "./network.js";
-import { explainRefusal, followNode, noteAnswer, quiet } from "./notice.js";
+import { explainRefusal, followNode, noteAnswer, quiet, retract } from "./notice.js";
 import { PARADOX_ERROR__SIGNER__REFUSED, isParadoxError } from "./paradox.js";
 import { isOpen } from "./storage.js";
 
@@ -29,6 +29,12 @@ let signing;
 
 /** What the task that waits for the wallet has already done, in sentences. It is empty while nothing was sent. */
 let done = "";
+
+/** What the press has done before its payment, in sentences. */
+let prepared = "";
+
+/** The last error that the balances have caused, and what they were. @type {{ error: Error, balances: string } | undefined} */
+let lack;
 
 /** @type {(() => void)[]} */
 const accountListeners = [];
@@ -60,6 +66,17 @@ export const isSigning = () => signing !== undefined;
 /** Returns the account's items after all confirmed sales and purchases. */
 export const ownItems = (of = state) => of?.confirmedItems ?? of?.items ?? [];
 
+const listBalances = () => `${state?.entries.map(({ balance, spendable, confirmed }) => [balance, spendable, confirmed])}`;
+
+/**
+ * Returns an error whose cause is the account's balance. The page shows it only until a balance changes.
+ * @param {Error} error
+ */
+export function untilBalanceChanges(error) {
+  lack = { error, balances: listBalances() };
+  return error;
+}
+
 /** Reads the state of the connected account now. */
 export async function readState() {
   const { address } = connected();
@@ -69,6 +86,7 @@ export async function readState() {
   noteAnswer();
   const before = state;
   state = read;
+  if (lack && lack.balances !== listBalances()) retract(lack.error);
   for (const listener of stateListeners) listener(before);
   return read;
 }
@@ -90,8 +108,9 @@ export function setAccount(next, { asks = true, canPay = true } = {}) {
   if (signer) quiet(); // What was said was about the account before.
   [signer, state, prompts, signsIntents] = [next, undefined, asks, canPay];
 
-  at("who").textContent = next ? short(next.address) : "not connected";
-  at("who").title = at("address").textContent = next?.address ?? "";
+  at("who").textContent = next ? `You: ${short(next.address)}` : "not connected";
+  at("who").title = at("address").title = next?.address ?? "";
+  at("address").textContent = short(next?.address ?? "");
   at("who").className = next ? "pill on" : "pill off";
   leadToNode(at("history"), `wallet/${next?.address ?? ""}`);
   for (const id of ["funds", "wishes", "activity"]) at(id).hidden = !next;
@@ -120,6 +139,24 @@ export function noteDone(sentence) {
 }
 
 /**
+ * Runs a payment for which something has been sent already, such as a deposit. If the person does not sign the payment,
+ * the page repeats the sentence, and does not claim that nothing was sent.
+ * @param {string} sentence is empty if nothing was sent.
+ * @param {() => Promise<unknown>} pay
+ */
+export async function payAfter(sentence, pay) {
+  if (signing) return pay(); // It fails, and must not change what the other press says.
+
+  const before = prepared;
+  prepared = `${before} ${sentence}`.trim();
+  try {
+    return await pay();
+  } finally {
+    prepared = before;
+  }
+}
+
+/**
  * Runs a task that needs a signature, and lets the person stop waiting for it. What the wallet signs after
  * that is never sent.
  * @template T
@@ -131,7 +168,7 @@ export function noteDone(sentence) {
 async function withWallet(task, stopped, doing) {
   if (signing) throw new Error("Your wallet still has something to sign. Sign it, or stop waiting for it.");
   const { signal } = (signing = new AbortController());
-  done = "";
+  done = prepared;
   showStep(doing ?? (prompts ? "" : "Sending…"), true);
   at("signing").hidden = false;
 
@@ -141,7 +178,8 @@ async function withWallet(task, stopped, doing) {
   } catch (error) {
     if (signal.aborted) throw new Error(await stopped());
     if (!done || !isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) throw error;
-    throw new Error(`${done} Your wallet did not sign the rest.${explainRefusal(error)}`, { cause: error });
+    const result = prepared ? ", so nothing was paid" : "";
+    throw new Error(`${done} Your wallet did not sign the rest${result}.${explainRefusal(error)}`, { cause: error });
   } finally {
     signing = undefined;
     at("signing").hidden = true;

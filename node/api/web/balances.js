@@ -25,7 +25,7 @@ const onChain = () => funds?.mints.flatMap(({ mint, entry }) => (entry ? [{ mint
 function drawTile(mint, amount, more) {
   const { symbol, decimals } = mintNamed(mint);
   const figure = make("p", "big", units(amount, decimals));
-  return make("div", "tile", make("h3", symbol === mint ? "mono" : "", symbol), figure, make("p", "more", more));
+  return make("div", "tile", figure, make("h3", symbol === mint ? "mono" : "", symbol), make("p", "more", more));
 }
 
 /** @param {Entry} entry */
@@ -50,19 +50,22 @@ function describeBalances() {
   if (isOverdue || (isBehind && funds?.unfinished)) return describeUnfinished();
 
   const uncounted = onChain().filter(({ mint, holds }) => holds > 0n && (isBehind || countedOf(mint) === undefined));
-  const held = `The vault holds ${uncounted.map(({ mint, holds }) => money(holds, mint)).join(" and ")} for you.`;
+  const held = `Solana shows a balance of ${uncounted.map(({ mint, holds }) => money(holds, mint)).join(" and ")} for you.`;
   if (uncounted.length > 0) {
     return `${held} ${isBehind ? "This node is not synced, but you can withdraw." : "This node has yet to count it."}`;
   }
   if (isBehind) return "This node is not synced.";
-  if (state?.entries.length) return "";
+  if (state?.entries.length) return "You pay from this balance, and can withdraw it to your Solana wallet.";
   if (!state || !funds) return "Looking for your balance…";
-  return `You have no balance here yet.${signsIntents ? " Deposit to start paying." : ""}`;
+
+  const own = funds.mints.flatMap(({ mint, tokens }) => (tokens > 0n ? money(tokens, mint) : []));
+  const has = own.length > 0 ? ` Your wallet has ${new Intl.ListFormat("en").format(own)}.` : "";
+  return `You have no balance here yet.${has}${signsIntents ? " Deposit to start paying." : ""}`;
 }
 
 function draw() {
   const tiles = isBehind
-    ? onChain().map(({ mint, holds }) => drawTile(mint, holds, "in the vault on Solana"))
+    ? onChain().map(({ mint, holds }) => drawTile(mint, holds, "as Solana shows it"))
     : state?.entries.map(drawCounted);
   showRows(at("balances"), tiles ?? []);
   at("unlisted").hidden = at("other-mint").hidden = !isBehind || !canTransact();

@@ -43,27 +43,36 @@ export function drawHeading(label) {
 }
 
 /**
- * Shows a request's label. Without one, only the payee's address says who is paid, so it stays in view.
+ * Returns the rows of a list of terms and values. A third text is the value's class.
+ * @param {[string, string, string?][]} facts
+ */
+export const drawFacts = (facts) => facts.flatMap(([term, value, style]) => [make("dt", "", term), make("dd", style, value)]);
+
+/**
+ * Shows a request's label and the ends of its payee's address. Without a label, only the address says who is paid, so
+ * all of it stays in view.
  * @param {string} label
  * @param {string} to
  */
 function drawLabel(label, to) {
   const name = drawHeading(label);
   at(name ? "checkout-folded" : "checkout-facts").prepend(at("checkout-payee"));
-  at("checkout-summary").textContent = name ? `To ${short(to)}, and details` : "Details";
+  at("checkout-brief").hidden = name === "";
+  at("checkout-ends").textContent = short(to);
 }
 
 /**
  * Shows what stays the same while a request is paid.
  * @param {PaymentRequest} request
  */
-export function drawBill({ to, mint, amount, reference, label = "", returnUrl }) {
+export function drawBill({ to, mint, amount, reference, label = "", message, returnUrl }) {
   const { symbol } = mintNamed(mint);
   at("checkout-amount").textContent = amount === undefined ? `Any amount of ${symbol}` : money(amount, mint);
   at("checkout-choice").hidden = amount !== undefined;
   drawLabel(label, to);
   at("checkout-to").textContent = to;
   at("checkout-reference").textContent = reference ?? "none";
+  at(reference === undefined || message !== undefined ? "checkout-folded" : "checkout-facts").append(at("checkout-order"));
   drawReturn(at("checkout-return"), returnUrl);
 
   const fits = location.href.length <= longestCode;
@@ -103,11 +112,9 @@ export function drawDetails(request, payment) {
     facts.push(["Pay by", dateOf(+expires / 1000)]);
   }
 
-  /** @param {typeof facts} list */
-  const rows = (list) => list.flatMap(([term, value, style]) => [make("dt", "", term), make("dd", style, value)]);
-  showRows(at("checkout-details"), rows(facts));
+  showRows(at("checkout-details"), drawFacts(facts));
   showRows(at("checkout-parts"), parts.length > 0 ? [drawParts(parts)] : []);
-  showRows(at("checkout-keys"), rows(keys));
+  showRows(at("checkout-keys"), drawFacts(keys));
   at("checkout-print").hidden = at("checkout-receipt").hidden = !payment;
   leadToNode(at("checkout-receipt"), `intent/${payment?.id}`);
 }

@@ -11,7 +11,7 @@ import { whereDepositIs } from "./depositnote.js";
 import { at, make, plain } from "./dom.js";
 import { drawArt, drawConditions, drawName, drawOrigin } from "./labels.js";
 import { leadToNode } from "./links.js";
-import { readMiss } from "./missed.js";
+import { lostOffer, readMiss } from "./missed.js";
 import { goodsName, itemName, tokenOf } from "./names.js";
 import { client, money } from "./network.js";
 import { explain } from "./notice.js";
@@ -28,6 +28,7 @@ import { onVault } from "./vault.js";
  * @property {string} title
  * @property {string} [item]
  * @property {string} [seller]
+ * @property {string} [offeredBy] is the seller of a link to buy.
  * @property {string} [says]
  * @property {import("./missed.js").Miss} [miss] is set if the account has not got the offer of a link to buy.
  * @property {readonly OpenAsk[]} [asks] can be bought.
@@ -44,13 +45,13 @@ let current;
 /** @param {string} text @returns {Promise<Deal>} */
 async function ofAsk(text) {
   const [id] = text.split(/\W/); // punctuation can follow a link
-  const { status, asks } = await readOffer(id);
+  const { status, asks } = lostOffer(id) ?? (await readOffer(id));
   const ask = status.intent;
   if (ask?.kind !== "ask") return { title: "This offer is not known", says: "It may have ended." };
 
   const order = { name: status.successor ?? id, mint: ask.mint };
   const miss = await readMiss(status, ask, current?.miss).catch(() => undefined); // The next poll tries again.
-  const deal = { title: `Buy ${goodsName(ask)}`, item: ask.item, order, miss };
+  const deal = { title: `Buy ${goodsName(ask)}`, item: ask.item, offeredBy: ask.from, order, miss };
   if (hasRun(status)) return { ...deal, says: "It has been sold." };
 
   const isMoving = status.successor && status.state === "pending" && status.why?.code === "deferred";
@@ -104,15 +105,18 @@ function drawWayBack() {
 }
 
 function draw() {
-  const { title = "", item = "", says = "", asks = [], target, order, miss } = current ?? {};
-  const offers = miss?.next ? [miss.next] : asks;
+  const { title = "", item = "", says = "", asks = [], offeredBy, target, order, miss } = current ?? {};
   const own = ownItems().includes(item);
+
+  // The account's state shows a purchase before the next poll of the offer does.
+  const isBought = own && order !== undefined && offeredBy !== signer?.address;
+  const offers = isBought ? [] : miss?.next ? [miss.next] : asks;
   const { card } = entryOf(miss?.next?.ask.item ?? item);
-  const isOver = order !== undefined && asks.length === 0;
+  const isOver = isBought || (order !== undefined && asks.length === 0);
   const deposit = isOver && !own && !isBuying(order.name) ? whereDepositIs(order) : "";
   at("deal").hidden = current === undefined;
-  at("deal-title").textContent = plain(order && card ? `Buy ${card.name}` : title);
-  const sentences = own ? [says, "It is yours."] : [says, deposit, miss?.says];
+  at("deal-title").textContent = plain(isBought ? (card?.name ?? itemName(item)) : order && card ? `Buy ${card.name}` : title);
+  const sentences = own ? [isBought ? "" : says, "It is yours."] : [says, deposit, miss?.says];
   showRows(at("deal-text"), [make("span", "", sentences.filter(Boolean).join(" "))]);
   showRows(at("deal-asks"), offers.map((offer) => drawOffer(offer, true)));
   drawWayBack();

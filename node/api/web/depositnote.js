@@ -12,6 +12,7 @@ import { dateOf } from "./time.js";
  * @property {string} move is "open" for the transaction that comes before a first deposit.
  * @property {number} time is when the transaction could first go out, in unix milliseconds.
  * @property {string} amount
+ * @property {string} [wanted] is the balance that it was to reach, if the person has chosen one.
  * @property {string} tokens is what the wallet had outside the vault before it.
  * @property {string} holds is what its entry had before it.
  * @property {boolean} [isDone] is set once the balance has covered the order.
@@ -59,12 +60,21 @@ export function isUnderWay(mint) {
 }
 
 /**
+ * Returns the deposit that this browser has begun for an order and not seen counted, or 0n.
+ * @param {{ name: string, mint: string }} order
+ */
+export function begunFor({ name, mint }) {
+  const note = readNote(mint);
+  return note?.order === name && note.move !== "open" && isFresh(note) ? BigInt(note.amount) : 0n;
+}
+
+/**
  * Returns why the page waits for a transaction that is under way. Whether it has left this browser is not known.
  * @param {string} mint
  */
 export function explainUnderWay(mint) {
   const { move, amount, time } = /** @type {Note} */ (readNote(mint));
-  const what = move === "open" ? "the opening of your entry" : `your deposit of ${money(BigInt(amount), mint)}`;
+  const what = move === "open" ? "the opening of your account" : `your deposit of ${money(BigInt(amount), mint)}`;
   const end = dateOf((time + lifetime) / 1000);
   return (
     `Solana does not show ${what}, which may never have been sent. It can still arrive until ${end}, ` +

@@ -33,7 +33,7 @@ export const isClosing = (mint) => countedOf(mint)?.requested === everything;
 export function describeReceiveOnly(mint) {
   if (!countsAsReceiveOnly(mint) && !onChain(mint)?.receiveOnly) return "";
   return (
-    `Your ${mintNamed(mint).symbol} entry is receive-only, so it cannot pay. ` +
+    `Your ${mintNamed(mint).symbol} account is receive-only, so it cannot pay. ` +
     "Use another wallet, or press “Let it pay again” under Deposit or withdraw."
   );
 }
@@ -53,7 +53,7 @@ export function refuseReceiveOnly(mint) {
  */
 export function describeRequest(mint) {
   const { balance = 0n, spendable = 0n } = countedOf(mint) ?? {};
-  if (isClosing(mint)) return `you are closing your ${mintNamed(mint).symbol} entry`;
+  if (isClosing(mint)) return `you are closing your ${mintNamed(mint).symbol} account`;
   return spendable < balance ? `you have requested the withdrawal of ${money(balance - spendable, mint)}` : "";
 }
 

@@ -10,6 +10,9 @@ import { newestIntentVersion } from "./paradox.js";
  * @property {string} [kind]
  * @property {string} [leg] is "share" for a share of a payment or a sale.
  * @property {number} [height]
+ * @property {string} [memo]
+ * @property {string} [signer] is the session key that has signed it.
+ * @property {string} [counterparty]
  */
 
 /** @typedef {{ history?: Listed[], unsettled?: Listed[], next?: string }} HistoryPage */

@@ -18,12 +18,31 @@ import { hasRun, readOffer, signedBuys } from "./offers.js";
 const mostCandidates = 3;
 
 /**
+ * The offers that have ended without the purchase that an account has signed, by account and id. Nothing can change
+ * that, so the page stops asking about both.
+ * @type {Map<string, IntentStatus>}
+ */
+const lost = new Map();
+
+/**
+ * Returns an offer as `readOffer` would, if the account's purchase of it has failed for good.
+ * @param {string} id
+ */
+export function lostOffer(id) {
+  const status = lost.get(`${signer?.address} ${id}`);
+  return status && { status, asks: [] };
+}
+
+/**
  * Returns what has become of the account's purchases of an offer that has closed.
  * @param {IntentStatus} offer
  * @param {string} item
  * @returns {Promise<"won" | "undecided" | "lost" | "unsigned">}
  */
 async function readOutcome(offer, item) {
+  if (lostOffer(offer.id)) return "lost";
+
+  const name = `${signer?.address} ${offer.id}`;
   await readUnsettled(); // It comes after the offer's status, so it includes a sale to another device of the account.
   if (ownItems().includes(item)) return "won";
 
@@ -33,7 +52,9 @@ async function readOutcome(offer, item) {
 
   // A purchase that no node has can still be sent, and would settle if the other sale were undone.
   const isFinal = offer.state === "settled" || offer.state === "dropped";
-  return buys.every(({ state }) => state === "dropped" || (state === "unknown" && isFinal)) ? "lost" : "undecided";
+  const isLost = buys.every(({ state }) => state === "dropped" || (state === "unknown" && isFinal));
+  if (isLost && isFinal) lost.set(name, offer);
+  return isLost ? "lost" : "undecided";
 }
 
 /**

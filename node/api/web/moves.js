@@ -56,19 +56,19 @@ function textsOf({ name, subject, held, paysOut = false }) {
   }
 
   const what = isItem ? itemName(subject.item) : money(subject.amount ?? earlier, subject.mint);
-  const entry = isItem ? "" : `${mintNamed(subject.mint).symbol} entry`;
+  const entry = isItem ? "" : `${mintNamed(subject.mint).symbol} account`;
   const first = isItem || held?.entry ? "" : " A first deposit takes two transactions.";
   const taken = held?.entry?.receiveOnly ? `at least ${what}` : what; // Payments arrive until the last moment.
   const withdrawal = [`Withdrawing ${taken}.`, `Withdrawn: ${taken} is in your Solana wallet.`];
   const ends = held?.entry?.receiveOnly || held?.entry?.closing;
 
   const texts = {
-    deposit: [`Depositing ${what}.${first}`, `Deposited ${what}. It counts as soon as Solana has finalised it.`],
+    deposit: [`Depositing ${what}.${first}`, `Deposited ${what}. It appears in your balance in a moment.`],
     requestWithdrawal: [`Requesting the withdrawal of ${what}.`, `Withdrawal requested: ${what}. ${takeIt}`],
     withdraw: withdrawal,
     cancelWithdrawal: ends
       ? [`Making the ${entry} an ordinary one again.`, `The ${entry} can pay and be paid again.`]
-      : [`Cancelling the withdrawal of ${what}.`, `The request is cancelled, and ${what} stays in the vault.`],
+      : [`Cancelling the withdrawal of ${what}.`, `The request is cancelled, and ${what} stays in your balance.`],
     requestClosing: [`Requesting to close the ${entry}.`, "Closing requested. Press “Close it now” when it is ready."],
     receiveOnly: [`Making the ${entry} receive-only.`, `The ${entry} is receive-only. Refunds need another wallet.`],
     close: [`Closing the ${entry}.`, `The ${entry} is closed.`],

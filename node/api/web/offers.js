@@ -1,5 +1,5 @@
 // An open offer as a row of a list, and its purchase.
-import { connected, ownItems, readState, signer, state } from "./account.js";
+import { connected, ownItems, readState, signer, state, untilBalanceChanges } from "./account.js";
 import { cancelButton, purchases, submit, unsettled } from "./activity.js";
 import { entryOf } from "./cards.js";
 import { button, short } from "./controls.js";
@@ -14,8 +14,8 @@ import { describeParts, drawParts, partsOfAsk } from "./payees.js";
 import { quote, showQuote } from "./quote.js";
 import { priceButton } from "./sell.js";
 import { endsIn } from "./time.js";
-import { depositAndPay, explainTopUp, topUpOf } from "./topup.js";
-import { openOwnEntry } from "./vault.js";
+import { depositAndPay, explainTopUp, labelTopUp, topUpOf } from "./topup.js";
+import { openOwnEntry, watchFunding } from "./vault.js";
 
 /** @import { IntentStatus, OpenAsk } from "./paradox.js" */
 
@@ -57,7 +57,7 @@ export async function nameTokens(offers) {
 export async function checkFunds(amount, mint) {
   await readState();
   const { warning } = quote(amount, mint);
-  if (warning) throw new Error(`${warning} Nothing was signed.`);
+  if (warning) throw untilBalanceChanges(new Error(`${warning} Nothing was signed.`));
 }
 
 /**
@@ -100,7 +100,7 @@ export async function signedBuys(ids) {
  */
 async function checkUnsold(id) {
   const isSold = await client.status(id).then(hasRun, () => false); // The purchase reports a node that does not answer.
-  if (isSold && (await signedBuys([id])).length === 0) throw new Error("That one has just been sold. Nothing was signed.");
+  if (isSold && (await signedBuys([id])).length === 0) throw new Error("That one has just been sold. You paid nothing.");
 }
 
 /** @param {unknown} error */
@@ -169,19 +169,21 @@ function actionsOf(offer, withBill) {
   const { id, ask } = offer;
   const price = money(ask.amount, ask.mint);
   if (ask.from === signer?.address) return [`your offer for ${price}`, priceButton(id, ask), cancelButton(id, ask)];
+  if (ownItems().includes(ask.item)) return ["it is yours"];
   if (isBuying(id)) return ["you are buying it"];
   if (ask.to !== undefined && ask.to !== signer?.address) return [`${price}, only for ${short(ask.to)}`];
 
   if (ask.quantity !== undefined && state?.entries.every(({ mint }) => mint !== ask.item)) {
     const { symbol } = mintNamed(ask.item);
     return [
-      `${price}; you first need an entry for ${symbol} in the vault, with a rent of at most ${sol(entryRent.most)}`,
-      button(`Open an entry for ${symbol}`, (pressed) => attempt(pressed, () => openOwnEntry(ask.item))),
+      `${price}; you first need an account for ${symbol} here, which costs at most ${sol(entryRent.most)}`,
+      button(`Open an account for ${symbol}`, (pressed) => attempt(pressed, () => openOwnEntry(ask.item))),
     ];
   }
 
-  const topUp = topUpOf(orderOf(offer));
-  const label = topUp > 0n ? `Deposit ${money(topUp, ask.mint)} and buy` : `Buy for ${price}`;
+  const order = orderOf(offer);
+  const topUp = topUpOf(order);
+  const label = topUp > 0n ? labelTopUp(order, topUp, "buy") : `Buy for ${price}`;
   const buys = button(label, (pressed) => {
     for (const listener of listeners) listener(offer, pressed);
     return attempt(pressed, () => depositAndBuy(offer, topUp));
@@ -197,9 +199,8 @@ function actionsOf(offer, withBill) {
   }
 
   const bill = make("div", topUp > 0n ? "quote with-deposit" : "quote");
-  const next = topUp > 0n ? explainTopUp(topUp, ask.mint) : quoted.warning;
-  const remedy = has && `In the vault, ${has}. ${next}`;
-  showQuote(bill, { ...quoted, balance: undefined }, { withPrice: true, remedy });
+  showQuote(bill, quoted, { withPrice: true, remedy: topUp > 0n ? explainTopUp(order, topUp) : "" });
+  if (topUp === 0n && quoted.warning) watchFunding();
   if (ask.shares) bill.prepend(drawParts(partsOfAsk(ask)));
   if (hasTerms) bill.append(make("p", "remedy", "This is a resale, so the issuer's terms can add to this total."));
   return ["", bill, buys];

@@ -5,14 +5,16 @@ import {
   connected,
   onAccount,
   onState,
+  payAfter,
   readState,
   showFee,
   signTransaction,
   signer,
   signsIntents,
+  untilBalanceChanges,
 } from "./account.js";
 import { onActivity, submit } from "./activity.js";
-import { buttonAt, clearLater, field, formAt, say, short } from "./controls.js";
+import { buttonAt, clearLater, field, formAt, say, short, valuesOf } from "./controls.js";
 import { at } from "./dom.js";
 import { describeReceiveOnly, refuseReceiveOnly } from "./entry.js";
 import { Filling } from "./filling.js";
@@ -143,18 +145,19 @@ async function whenOpen(below, { signer: payer, to, mint }, pay) {
   const entry = { signer: payer, mint, owner: to, onDraft: showFee };
   const cost = sol(await client.openEntryCost(entry));
   const question =
-    `${short(to)} cannot be paid in ${mintNamed(mint).symbol} yet, because it has no entry for this ` +
-    `token in the vault. Check the address. Opening an entry costs you at most ${cost}, once. ` +
-    "The money stays in the vault, so an exchange does not get it: to cash out, withdraw and send it from your wallet.";
+    `${short(to)} cannot be paid in ${mintNamed(mint).symbol} yet, because it has no account for this ` +
+    `token here. Check the address. Opening one costs you at most ${cost}, once. ` +
+    "The money stays in this network, so an exchange does not get it: to cash out, withdraw and send it from your wallet.";
   confirm(below, signsIntents ? question : `${cannotPay} ${question}`, "Open it and pay", async () => {
     if (signer?.address !== payer.address) throw new Error("Another account is connected now. Press Pay again.");
-    if (!(await client.hasEntry(to, mint))) {
-      await signTransaction("Opening the payee's entry takes a few seconds.", (options) =>
+    const isMissing = !(await client.hasEntry(to, mint));
+    if (isMissing) {
+      await signTransaction("Opening the payee's account takes a few seconds.", (options) =>
         client.openEntry(entry, options),
       );
     }
     dismiss();
-    await pay();
+    await payAfter(isMissing ? "You have opened the payee's account." : "", pay);
   });
 }
 
@@ -203,6 +206,20 @@ async function payOrRefund(payment, reference, options) {
     const has = `This payment already has a refund of ${money(paid, mint)}, whose state is ${state}.`;
     throw new Error(`${has} For another one, press Refund beside the payment again.`);
   });
+}
+
+/** Turns the form into that of a refund while it holds one. Only the amount can then be changed. */
+function drawRefund() {
+  const { to, memo, refunds } = valuesOf(form);
+  const isRefund = refunds !== "" && namedBy(memo) !== undefined;
+  form.classList.toggle("refund", isRefund);
+  at("pay-submit").textContent = isRefund ? "Refund" : "Pay";
+  say(at("refund-text"), isRefund ? `You are returning a payment to ${short(to)}. Lower the amount to return only a part.` : "");
+}
+
+function leaveRefund() {
+  for (const name of ["to", "amount", "memo", "refunds"]) field(form, name).value = "";
+  form.dispatchEvent(new Event("input"));
 }
 
 function showCost() {
@@ -267,8 +284,10 @@ async function pay() {
   const { entries } = await readState();
   if (!entries.some((entry) => entry.mint === mint)) {
     const isInVault = funds?.mints.some((held) => held.mint === mint && held.entry?.holds);
-    if (isInVault) throw new Error(`This node has not counted your ${symbol}, so you cannot pay with it here yet.`);
-    throw new Error(`You have no ${symbol} here yet. Deposit some first.`);
+    const cause = isInVault
+      ? `This node has not counted your ${symbol}, so you cannot pay with it here yet.`
+      : `You have no ${symbol} here yet. Deposit some first.`;
+    throw untilBalanceChanges(new Error(cause));
   }
 
   // The balance may be short only because this very payment has left it.
@@ -299,8 +318,10 @@ export function startPay() {
   onSubmit(form, pay);
   form.addEventListener("input", () => {
     dismiss();
+    drawRefund();
     showCost();
   });
+  at("refund-leave").onclick = leaveRefund;
   onAccount(dismiss);
   onState(showCost);
   onActivity(showCost);

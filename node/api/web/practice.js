@@ -76,7 +76,7 @@ async function getTestMoney(offered) {
 
   // The faucet may have completed a gift that a command had begun without a deposit.
   if (!deposited) throw new Error("The faucet has deposited nothing. If your wallet has test tokens, use Deposit.");
-  report(`You got ${tokens[deposited]} ${deposited} of test money. It counts as soon as Solana has finalised it.`);
+  report(`You got ${tokens[deposited]} ${deposited} of test money. It appears in your balance in a moment.`);
 }
 
 /** @returns {Promise<{ tokens: Record<string, string> } | { why: string }>} the faucet's gifts, or why there are none. */
@@ -137,7 +137,7 @@ export async function startPractice() {
     make("p", "soft", "This is a test network. Its money has no value."),
     make("div", "pair", gift, sample),
   );
-  at("balances").before(panel);
+  at("funds-more").after(panel);
 
   const draw = () => {
     sample.hidden = !state?.entries.length;

@@ -7,6 +7,7 @@ import { make } from "./dom.js";
 import { describeReceiveOnly, describeRequest } from "./entry.js";
 import { client, mintNamed, money } from "./network.js";
 import { feeOf, totalOf } from "./paradox.js";
+import { funds } from "./vault.js";
 
 /**
  * Returns what the account's unsettled payments in a mint need. They are one queue, and are covered in order.
@@ -55,12 +56,28 @@ export function quote(amount, name) {
 }
 
 /**
+ * Returns the terms and values of the account's money: its balance and, if that is too little, what it can deposit.
+ * @param {ReturnType<typeof quote>} quoted
+ * @param {boolean} [isShort]
+ * @returns {[string, string][]}
+ */
+export function linesOfFunds({ mint, balance, warning }, isShort = warning !== "") {
+  if (balance === undefined || isBehind) return [];
+
+  const tokens = isShort ? funds?.mints.find((held) => held.mint === mint)?.tokens : undefined;
+  const own = /** @type {[string, string]} */ (["Your balance here", money(balance, mint)]);
+  return tokens === undefined ? [own] : [own, ["In your wallet", money(tokens, mint)]];
+}
+
+/**
  * Shows a quote in an element.
  * @param {HTMLElement} place
  * @param {ReturnType<typeof quote>} quoted
  * @param {{ remedy?: string, withPrice?: boolean }} [options] `remedy` takes the place of the warning.
  */
-export function showQuote(place, { mint, amount, fee, total, balance, warning }, { remedy, withPrice } = {}) {
+export function showQuote(place, quoted, { remedy, withPrice } = {}) {
+  const { mint, amount, fee, total, warning } = quoted;
+
   /** @param {string} term @param {bigint} value */
   const line = (term, value, className = "") => [
     make("dt", className, term),
@@ -69,7 +86,7 @@ export function showQuote(place, { mint, amount, fee, total, balance, warning },
   const sums = make("dl", "sums");
   if (withPrice) sums.append(...line("Price", amount));
   if (amount > 0n) sums.append(...line("Network fee", fee), ...line("Total", total, "total"));
-  if (balance !== undefined && !isBehind) sums.append(...line("Your balance", balance));
+  sums.append(...linesOfFunds(quoted).flatMap(([term, value]) => [make("dt", "", term), make("dd", "", value)]));
 
   const text = remedy || warning;
   showRows(place, text ? [sums, make("p", remedy ? "remedy" : "warning", text)] : [sums]);

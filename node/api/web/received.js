@@ -105,8 +105,8 @@ function drawSaleShare(share) {
   return make("li", "", what, nodeLink(short(from), `intent/${id}`, "mono"));
 }
 
-/** @param {{ first: number, archives: readonly string[] }} missing */
-function drawMissing({ first, archives }) {
+/** @param {{ archives: readonly string[] }} missing */
+function drawMissing({ archives }) {
   const where =
     archives.length === 0
       ? ""
@@ -114,7 +114,7 @@ function drawMissing({ first, archives }) {
   return make(
     "li",
     "empty",
-    `Payments before height ${first} may be missing: this node does not keep them. Ask an archive.${where}`,
+    `Older payments may be missing, because this node does not keep them. Ask an archive.${where}`,
   );
 }
 

@@ -73,8 +73,8 @@ function drawEntry() {
   const { mint, symbol } = mintNamed(field(form, "mint").value);
   const entry = state?.entries.find((other) => other.mint === mint);
   const text = entry
-    ? `You are closing your entry for ${symbol}, so nobody can pay you in it. Keep it open under Deposit or withdraw.`
-    : `You have no entry for ${symbol} in the vault, so you cannot be paid in it yet. Open one, which costs a ` +
+    ? `You are closing your account for ${symbol}, so you cannot be paid in it. Keep it open under Deposit or withdraw.`
+    : `You have no account for ${symbol} here, so you cannot be paid in it yet. Open one, which costs a ` +
       "little SOL. Otherwise your payer must open it for you.";
 
   at("request-entry").hidden = state === undefined || (entry !== undefined && !isClosing(mint));

@@ -33,16 +33,18 @@ export function shopAt(address) {
 
 /**
  * Has the shop send its part of a payment that is about to be made. It does nothing for any other payee, and
- * nothing twice.
+ * nothing twice. It returns the sentence about what the visitor has sent for the shop, or "".
  * @param {import("./pay.js").Payment} payment
  */
 export async function preparePayback({ signer, to, mint, amount }) {
   const shop = shopAt(to);
-  if (shop === undefined) return;
+  if (shop === undefined) return "";
 
+  let sent = "";
   await signTransaction("Opening the sample shop takes a few seconds.", async ({ signal: stopped }) => {
     if (!(await client.hasEntry(to, mint))) {
       await client.openEntry({ signer, mint, owner: to, onDraft: showFee }, { signal: stopped });
+      sent = "You have opened the sample shop's account.";
     }
 
     const signal = anySignal(stopped, AbortSignal.timeout(entryTime));
@@ -58,4 +60,5 @@ export async function preparePayback({ signer, to, mint, amount }) {
     const payback = { signer: shop, to: signer.address, mint, amount: (amount * 3n) / 5n };
     await till.pay({ ...payback, reference: `payback ${to} ${signer.address}`, renew: "unpaid" }, { signal });
   });
+  return sent;
 }

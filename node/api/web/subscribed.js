@@ -32,8 +32,8 @@ export const nameOf = (key, payees) =>
   read().find((named) => named.key === key && payees.includes(named.to))?.label ?? "";
 
 /**
- * Ends a subscription.
+ * Cancels a subscription.
  * @param {string} key
  * @param {readonly string[]} payees
  */
-export const endSubscription = (key, payees) => revoke(key, `End the subscription to ${listPayees(payees)}`);
+export const endSubscription = (key, payees) => revoke(key, `Cancel the subscription to ${listPayees(payees)}`);

@@ -2,8 +2,7 @@
 import { short } from "./controls.js";
 import { client, money } from "./network.js";
 import { periodAt, subscriptionOf } from "./paradox.js";
-import { quote } from "./quote.js";
-import { dateOf } from "./time.js";
+import { dateOf, dayOf } from "./time.js";
 
 /** @import { Period, Session } from "./paradox.js" */
 
@@ -17,6 +16,15 @@ import { dateOf } from "./time.js";
 
 /** Returns this device's time in unix seconds. */
 export const now = () => Math.floor(Date.now() / 1000);
+
+/** How near a time must be for its hour to matter, in seconds. */
+const soon = 2 * 86_400;
+
+/**
+ * Returns the day of a payment or of an end, with the time of day if it is near.
+ * @param {number} time is in unix seconds.
+ */
+export const describeDay = (time) => (time - now() < soon ? dateOf(time) : dayOf(time));
 
 /**
  * Returns a limit, such as "5 TUSD each day" or "5 TUSD in all".
@@ -68,20 +76,8 @@ export const payeesOf = (subscription) => (subscription ? subscription.payees ??
 export const listPayees = (payees) => new Intl.ListFormat("en").format(payees.map(short));
 
 /**
- * Returns when a subscription can next be charged, as a sentence.
- * @param {{ next?: number, ends: number }} subscription
- */
-export function describeNext({ next, ends }) {
-  if (next === undefined) return "The next charge can come at any time.";
-  return next < ends ? `The next charge can come on ${dateOf(next)}.` : "It has had its last charge.";
-}
-
-/**
- * Returns the sentence that the balance does not cover a subscription's next charge, or "".
- * @param {{ amount: bigint, next?: number, ends: number }} subscription
+ * Returns a price, such as "10 TUSD a month".
+ * @param {{ amount: bigint, per: Period }} plan
  * @param {string} mint
  */
-export function describeShortfall({ amount, next = 0, ends }, mint) {
-  const { total, warning } = quote(amount, mint);
-  return warning && next < ends ? `It needs ${money(total, mint)}, which your balance does not cover yet.` : "";
-}
+export const describePrice = ({ amount, per }, mint) => `${money(amount, mint)} ${per === "hour" ? "an" : "a"} ${per}`;

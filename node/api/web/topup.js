@@ -1,7 +1,9 @@
 // "Deposit and pay": one press deposits what a payment lacks, waits until the network counts it, and pays.
-import { canTransact, connected, readState, showFee, showStep, signTransaction, signsIntents, state } from "./account.js";
+import { canTransact, connected, payAfter, readState, showFee, showStep, signTransaction, signsIntents, state } from "./account.js";
 import { readUnsettled } from "./activity.js";
-import { explainUnderWay, isFresh, isUnderWay, lifetime, noteKey, readNote, whereDepositIs, writeNote } from "./depositnote.js";
+import {
+  begunFor, explainUnderWay, isFresh, isUnderWay, lifetime, noteKey, readNote, whereDepositIs, writeNote,
+} from "./depositnote.js";
 import { describeReceiveOnly } from "./entry.js";
 import { client, money, recordListeners, sol } from "./network.js";
 import {
@@ -18,14 +20,15 @@ import {
   wrappedSol,
 } from "./paradox.js";
 import { promisedOf, quote } from "./quote.js";
-import { funds, readVault, refreshVault } from "./vault.js";
+import { funds, noteSent, readVault, refreshVault } from "./vault.js";
 
 /**
  * @typedef {object} Price
  * @property {string} name is the same in every tab that shows the order.
  * @property {bigint} amount
  * @property {string} mint
- * @property {string} [noun] names what is signed after the deposit, if that is not a payment.
+ * @property {bigint} [wanted] is the balance to reach, if that is more than the payment needs.
+ * @property {string} [noun] names what is signed after the deposit, if that is not a payment. It is "" if nothing is.
  */
 
 /**
@@ -62,12 +65,16 @@ const heldOf = (mint) => funds?.mints.find((held) => held.mint === mint);
 /** @param {Price} price */
 const isCovered = ({ amount, mint }) => state !== undefined && quote(amount, mint).warning === "";
 
+/** @param {Price} price */
+const isFunded = (price) => isCovered(price) && (quote(price.amount, price.mint).balance ?? 0n) >= (price.wanted ?? 0n);
+
 /**
  * Returns what a payment would deposit first, or 0n if it needs or allows no deposit.
  * @param {Price} price
  */
-export function topUpOf({ name, amount, mint }) {
-  const { total, balance } = quote(amount, mint);
+export function topUpOf({ name, amount, mint, wanted }) {
+  const { total: price, balance } = quote(amount, mint);
+  const total = wanted ?? price;
   const held = heldOf(mint);
   if (!navigator.locks || !canTransact() || !signsIntents || !funds?.lamports) return 0n;
   if (refusesCluster(connected(), client) || describeReceiveOnly(mint)) return 0n;
@@ -76,22 +83,42 @@ export function topUpOf({ name, amount, mint }) {
 
   const wrappable = mint === wrappedSol && funds.lamports > keptLamports ? funds.lamports - keptLamports : 0n;
   // The wallet may be short only because the deposit for this order has already left it.
-  const note = readNote(mint);
-  const hasLeftWallet = note?.order === name && isFresh(note);
+  const hasLeftWallet = begunFor({ name, mint }) > 0n;
   return total - balance <= held.tokens + wrappable || hasLeftWallet ? total - balance : 0n;
 }
 
 /**
- * Returns the text that explains the deposit, and how often the user has to sign.
+ * Reports whether a deposit is one that has begun already, so that its button only continues it.
+ * @param {Price} price
  * @param {bigint} topUp
- * @param {string} mint
  */
-export function explainTopUp(topUp, mint, noun = "payment") {
-  const source = `The missing ${money(topUp, mint)} comes from your wallet.`;
+export const hasBegun = (price, topUp) => topUp <= begunFor(price);
+
+/**
+ * Returns the label of the button that deposits and then does something, such as "pay".
+ * @param {Price} price
+ * @param {bigint} topUp
+ * @param {string} verb
+ */
+export const labelTopUp = (price, topUp, verb) =>
+  `${hasBegun(price, topUp) ? "Continue" : `Deposit ${money(topUp, price.mint)}`} and ${verb}`;
+
+/**
+ * Returns the text that explains the deposit, and how often the user has to sign.
+ * @param {Price} price
+ * @param {bigint} topUp
+ */
+export function explainTopUp(price, topUp) {
+  const { mint } = price;
+  if (hasBegun(price, topUp)) {
+    return `Your deposit of ${money(begunFor(price), mint)} has begun. The page asks for it again only if it does not arrive.`;
+  }
+
+  const source = `Payments come from your balance here, so ${money(topUp, mint)} first moves there from your wallet.`;
   const rent = sol(((entryRent.most + milliSol - 1n) / milliSol) * milliSol);
   return heldOf(mint)?.entry
-    ? `${source} You sign twice: the deposit, and then the ${noun}.`
-    : `${source} You sign three times, because a first deposit opens your entry, for up to ${rent} of rent.`;
+    ? `${source} You confirm twice.`
+    : `${source} You confirm three times, because this also opens your account, for up to ${rent} (Solana's own coin).`;
 }
 
 /** @param {Order} order */
@@ -104,7 +131,7 @@ const endedError = (order) => new Error(`${order.ended} ${whereDepositIs(order) 
  * @param {AbortSignal} signal
  */
 async function deposit(order, amount, signal) {
-  const { name, mint } = order;
+  const { name, mint, wanted } = order;
   const wallet = connected();
   const before = { tokens: `${heldOf(mint)?.tokens}`, holds: `${heldOf(mint)?.entry?.holds ?? 0n}` };
   const key = noteKey(mint);
@@ -118,15 +145,16 @@ async function deposit(order, amount, signal) {
     signal.throwIfAborted();
   };
   const note = () => {
-    writeNote(mint, { order: name, move, time: Date.now(), amount: `${amount}`, ...before });
+    writeNote(mint, { order: name, move, time: Date.now(), amount: `${amount}`, ...(wanted && { wanted: `${wanted}` }), ...before });
     isNoted = true;
   };
 
   /** @param {import("./paradox.js").VaultCost} draft */
   const onDraft = async (draft) => {
+    noteSent(move, draft.move);
     ({ move } = draft);
     await ensureOpen();
-    showStep(move === "open" ? "First, your entry in the vault is opened." : `Depositing ${money(amount, mint)}.`, true);
+    showStep(move === "open" ? "First, your account is opened." : `Depositing ${money(amount, mint)}.`, true);
     showFee(draft);
     if (sends) note(); // This wallet signs and sends in one step, so the note must be stored first.
   };
@@ -162,15 +190,16 @@ async function inspect(order) {
 
   const stage = await order.stage();
   if (stage !== "open") return stage;
-  if (isCovered(order)) return "covered";
+  if (isFunded(order)) return "covered";
 
   const counted = state?.entries.find(({ mint }) => mint === order.mint);
   if (isUnderWay(order.mint)) return { waits: explainUnderWay(order.mint) };
   if (heldOf(order.mint)?.entry?.holds === counted?.balance) return "short";
 
   const note = readNote(order.mint);
-  const what = isFresh(note) && note?.move !== "open" ? "your deposit" : "what Solana shows in your entry";
-  return { waits: `Waiting for the network to count ${what}. The ${order.noun ?? "payment"} comes next.` };
+  const what = isFresh(note) && note?.move !== "open" ? "your deposit" : "your balance";
+  const { noun = "payment" } = order;
+  return { waits: `Waiting for the network to count ${what}.${noun && ` The ${noun} comes next.`}` };
 }
 
 /**
@@ -189,7 +218,7 @@ async function settle(order, signal) {
     if (typeof found === "string") return found;
 
     showStep(found.waits);
-    for (let polls = 0; polls === 0 || (polls < pollsPerChainRead && !isCovered(order)); polls++) {
+    for (let polls = 0; polls === 0 || (polls < pollsPerChainRead && !isFunded(order)); polls++) {
       await new Promise((resume) => setTimeout(resume, pollInterval));
       signal.throwIfAborted();
       await readState().catch(() => {});
@@ -212,10 +241,13 @@ async function cover(order, shown, signal) {
   if (found === "short" && lacks > 0n && lacks <= shown) {
     await deposit(order, lacks, signal);
     found = await settle(order, signal);
+    if (found === "short" && isCovered(order)) found = "covered"; // A subscription has been charged meanwhile.
   }
 
   if (found === "ended") throw endedError(order);
-  if (found === "short") throw new Error("Your balance has changed, so nothing was paid. Check it, and press again.");
+  if (found === "short") {
+    throw new Error(`Your balance has changed, so the page has stopped. Check it, and press again. ${whereDepositIs(order)}`.trim());
+  }
   return found === "covered";
 }
 
@@ -243,7 +275,7 @@ async function payCovered(order) {
   const { payment } = readNote(order.mint) ?? {};
   recordListeners.add(notePayment);
   try {
-    await order.pay();
+    await payAfter(whereDepositIs(order), order.pay);
   } catch (error) {
     if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) amend({ payment });
     throw error;

@@ -3,6 +3,7 @@
 import {
   canTransact,
   connected,
+  noteDone,
   onAccount,
   onState,
   readState,
@@ -27,6 +28,12 @@ import { poll } from "./poll.js";
 
 /** The pause between two polls while a withdrawal, a closing or a settlement waits, in milliseconds. */
 const pause = 3000;
+
+/** The pause between two reads while the page waits for the wallet to get money, in milliseconds. */
+const fundingPause = 8000;
+
+/** When the last read began, in milliseconds since the page was loaded. */
+let readAt = 0;
 
 /** What a wallet without SOL must know to get its money out. */
 export const withoutSol =
@@ -54,7 +61,7 @@ let entered;
 /** Reads what the connected account has on chain now. Its `mints` include those that the network file lacks. */
 export async function readVault(mint = entered) {
   const { address } = connected();
-  entered = mint;
+  [entered, readAt] = [mint, performance.now()];
   const [read, items] = await Promise.all([
     client.vaultWallet(address, { mint }),
     client.vaultItems(address).catch(() => tokens), // some endpoints refuse to list tokens, and money must still move
@@ -87,6 +94,22 @@ export const refreshVault = poll(
   },
 );
 
+/** Reads the chain again now and then. A page calls it whenever it shows that the wallet lacks money. */
+export function watchFunding() {
+  if (performance.now() - readAt > fundingPause) refreshVault();
+}
+
+/**
+ * Notes the transaction that a move has sent before its next one, in case the person does not sign that one.
+ * @param {string} last is the kind of the draft before, or "".
+ * @param {string} next
+ */
+export function noteSent(last, next) {
+  if (last === next) return; // It has expired, and is signed again.
+  if (last === "open") noteDone("Your account was opened, but nothing was deposited.");
+  if (last === "withdraw") noteDone("Your earlier withdrawal was paid out.");
+}
+
 /**
  * Has a transaction with the vault signed and sent.
  * @param {Move} name
@@ -105,8 +128,12 @@ export async function move(name, subject, note = "") {
   /** @type {Plan} */
   const plan = { name, subject, note, held: mints.find(({ mint }) => "mint" in subject && mint === subject.mint) };
 
+  let last = "";
+
   /** @param {VaultCost} draft */
   const onDraft = (draft) => {
+    noteSent(last, draft.move);
+    last = draft.move;
     plan.paysOut = draft.move === "withdraw";
     showStep(describeMove(plan)[0], true);
     showFee(draft);
@@ -130,8 +157,8 @@ export async function move(name, subject, note = "") {
 export async function openOwnEntry(mint) {
   const { symbol } = mintNamed(mint);
   const entry = { signer: connected(), mint, onDraft: showFee };
-  await signTransaction(`Opening your entry for ${symbol} takes a few seconds.`, (options) => client.openEntry(entry, options));
-  report(`Your entry for ${symbol} is open.`);
+  await signTransaction(`Opening your account for ${symbol} takes a few seconds.`, (options) => client.openEntry(entry, options));
+  report(`Your account for ${symbol} is open.`);
   refreshVault();
   await readState();
 }

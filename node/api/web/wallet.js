@@ -6,6 +6,7 @@ import { startAuctions } from "./auctions.js";
 import { startBalances } from "./balances.js";
 import { startBids } from "./bids.js";
 import { startCards } from "./cards.js";
+import { startCharges } from "./charges.js";
 import { startCheckout } from "./checkout.js";
 import { startConnect } from "./connect.js";
 import { startDeal } from "./deal.js";
@@ -57,6 +58,7 @@ async function start() {
   startBids();
   startAuctions();
   startSessionState();
+  startCharges();
   startSessions();
   startSessionForm();
   startCheckout();

@@ -19,7 +19,7 @@ const bounded = { timeout: 4 * deadline };
 const until = () => ({ signal: AbortSignal.timeout(deadline) });
 const maxPresses = 4;
 const [price, total] = [10_000_000n, 10_010_000n];
-const payButton = /^(Deposit .* and (pay|buy)|Pay|Buy for .*)$/;
+const payButton = /^((Deposit .*|Continue) and (pay|buy)|Pay|Buy for .*)$/;
 
 /** The mishaps by name. Each begins with the first press. Seeds take them in turn, and draw the rest. */
 const mishaps = {
@@ -116,7 +116,7 @@ class Life {
     await page.goto(this.order.link);
     if (this.page === undefined) await page.getByRole('button', { name: 'Ghost' }).click();
     this.page ??= page;
-    await page.locator('#outside', { hasText: 'Outside the vault' }).waitFor({ state: 'attached' });
+    await page.locator('#outside', { hasText: 'In your wallet' }).waitFor({ state: 'attached' });
     return page;
   }
 

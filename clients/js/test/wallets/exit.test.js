@@ -102,7 +102,7 @@ async function openOwnNode (t, { signer }, flags = '', prepare) {
 for (const [name, owner] of Object.entries({ before: () => early, after: () => late })) {
   test(`an owner who deposited ${name} the first height sees the balance, and withdraws all of it`, bounded, async (t) => {
     const { page, outside } = await openOwnNode(t, owner());
-    await sees(page, '#funds-more', /holds 110 TUSD.*not synced/);
+    await sees(page, '#funds-more', /a balance of 110 TUSD.*not synced/);
     await sees(page, '#balances .big', /^110$/);
     await picture(page, `exit-${name}`);
     await move(page, 'Withdraw', '111');
@@ -116,7 +116,7 @@ for (const [name, owner] of Object.entries({ before: () => early, after: () => l
 
 test("an owner withdraws an added mint, which the node's rules lack", bounded, async (t) => {
   const { page, client } = await openOwnNode(t, saver);
-  await sees(page, '#balances .tile', `${added}50`);
+  await sees(page, '#balances .tile', `50${added}`);
   await picture(page, 'exit-added');
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), phone.viewport.width, 'the width');
   assert.equal(await page.innerText('#balances h3'), added);
@@ -144,7 +144,7 @@ test('an owner enters the address of an added mint if the endpoint lists no purs
   await page.click('#other-mint summary');
   await page.fill('#other-mint input', late.signer.address);
   await press(page, 'Find it');
-  await sees(page, '#mistake', 'no entry of this token');
+  await sees(page, '#mistake', 'no account for this token');
 
   await page.fill('#other-mint input', added);
   await press(page, 'Find it');

@@ -30,7 +30,7 @@ async function getTestMoney (page) {
 test('a wallet that signs only transactions is warned first, and then deposits and withdraws', bounded, async (t) => {
   const { page } = await open(t, 'Ledger adapter', (await net.fundedWallet('adapter')).signer);
   await sees(page, '#limits', 'cannot pay');
-  await sees(page, '#outside', 'Outside');
+  await sees(page, '#outside', 'In your wallet');
   await picture(page, 'warning');
 
   await move(page, 'Deposit', '5');
