@@ -188,7 +188,12 @@ test('a receive-only entry signs no new payment or purchase, and a repeated one 
 
 test('a checkout shows both amounts and its button at once, and says what a declined prompt has left', bounded, async (t) => {
   const link = linkOf({ amount: '10', reference: 'order 7', label: 'Daily News', message: 'One issue' });
-  const page = await stage.open(t, await stage.net.fundedWallet('careful'), link);
+
+  // The client recognises a declined transaction only if the wallet would also have sent it.
+  const send = (signed) => fetch(`${stage.net.nodes[0]}/api/vault/transactions`, {
+    method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ transaction: signed.toBase64() }),
+  });
+  const page = await stage.open(t, { ...await stage.net.fundedWallet('careful'), send }, link);
   await sees(page, '#checkout-quote', 'Your balance here0 TUSDIn your wallet1,000 TUSD');
   await isPlain(page, '#checkout-claim', '#checkout-ends', '#checkout-pay');
   await fits(page, 'checkout-deposit');

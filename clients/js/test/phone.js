@@ -77,7 +77,7 @@ export async function startStage (...flags) {
     const prompt = () => {
       if (++page.prompts === page.declines) throw new Error('User rejected the request.');
     };
-    if (wallet) await addWallet(page, wallet.file, { prompt });
+    if (wallet) await addWallet(page, wallet.file, { prompt, send: wallet.send });
     await prepare(page);
     await page.goto(link);
     if (wallet) await press(page, 'Ghost');
