@@ -179,13 +179,23 @@ describe('a subscription', () => {
     await press(page, 'Cancel the subscription');
     await sessionsOnce({ address }, (listed) => listed.length === 0);
     assert.equal(page.prompts, 7, 'prompts: the entry, two deposits, three approvals and the end');
+  });
 
-    const other = await stage.open(t, { file, address }, link);
+  test('that is cancelled says until when it is paid, also in another browser', bounded, async (t) => {
+    const [customer, link] = [await stage.counted('leaver'), merchant.create('leaver', plan)];
+    await settles(client.setBudget({ signer: customer.signer, ...subscriptionBudget(parseSubscriptionLink(client.network, link)) }));
+    await merchant.charge('leaver', plan, until());
+    const page = await stage.open(t, customer, link);
+    await press(page, 'Cancel the subscription');
+    await sees(page, '#subscribe .bill', /Cancelled[^]*Paid until/);
+
+    const other = await stage.open(t, customer, link);
     await sees(other, '#subscribe .bill', /Cancelled[^]*Paid until \d+ \w+ \d+\. You will not be charged again/);
     assert.deepEqual(await other.locator('#subscribe button:visible').allInnerTexts(), ['Subscribe again']);
     await fits(other, 'subscription-cancelled');
     await other.getByRole('link', { name: 'Go to my wallet' }).click();
     await sees(other, '#subscribed li', /Cancelled. Paid until \d/);
+    assert.equal(await page.innerText('#subscribe-title'), 'Cancelled');
   });
 
   test('notices that the wallet was funded, and deposits once for three periods across a reload', bounded, async (t) => {

@@ -7,7 +7,7 @@ import { totalOf } from "./paradox.js";
 import { partsOfPayment } from "./payees.js";
 import { poll } from "./poll.js";
 import { paymentOf } from "./requestpayments.js";
-import { onSessions, sessions } from "./sessionstate.js";
+import { liveOf, onSessions, sessions } from "./sessionstate.js";
 import { describeDay, now } from "./terms.js";
 
 /**
@@ -18,7 +18,7 @@ import { describeDay, now } from "./terms.js";
  * @property {bigint} amount
  * @property {string} mint
  * @property {number} until is the end of the time that it pays for, in unix seconds.
- * @property {boolean} [isRevoked] is set if the account has revoked the key.
+ * @property {boolean} [hasRunOut] is set if its session has ended without a revoke.
  */
 
 /** How many of the account's latest payments are searched. It is the most that a node lists at once. */
@@ -62,20 +62,40 @@ async function verify(wallet, key, id) {
   return [{ id, key, payees, amount: totalOf(intent), mint: intent.mint, until: untilOf(intent.memo) }];
 }
 
+/**
+ * Returns the latest lines of a history, including the unsettled ones, or undefined if no node answers.
+ * @param {string} wallet
+ * @param {Record<string, string>} filter
+ */
+async function listLines(wallet, filter) {
+  const page = await listHistory(wallet, { ...filter, limit: searched });
+  return page && [...(page.unsettled ?? []), ...(page.history ?? [])];
+}
+
+/**
+ * Reports whether a subscription that is still paid has ended without a revoke. Only the key's own history shows which
+ * revokes are for it.
+ * @param {string} wallet
+ * @param {Charge} charge
+ */
+async function hasRunOut(wallet, { key, until }) {
+  if (until <= now() || liveOf(sessions, key).length > 0) return false;
+  return (await listLines(key, { kind: "revoke" }))?.every(({ counterparty }) => counterparty !== wallet);
+}
+
 const search = poll(async () => {
   const wallet = signer?.address;
   if (wallet === undefined) return undefined;
 
-  const page = await listHistory(wallet, { kind: "pay", direction: "out", limit: searched });
-  const lines = [...(page?.unsettled ?? []), ...(page?.history ?? [])].filter((line) => line.signer && untilOf(line.memo));
+  const payments = await listLines(wallet, { kind: "pay", direction: "out" });
+  const lines = (payments ?? []).filter((line) => line.signer && untilOf(line.memo));
   const latest = lines.filter((line) => lines.find((first) => first.signer === line.signer) === line).slice(0, mostCharges);
   const found = (await Promise.all(latest.map(({ signer: key = "", id = "" }) => verify(wallet, key, id)))).flat();
 
-  const { history = [] } = (found.length > 0 && (await listHistory(wallet, { kind: "revoke" }))) || {};
+  for (const charge of found) charge.hasRunOut = await hasRunOut(wallet, charge);
   if (signer?.address !== wallet) return undefined;
 
-  const revoked = new Set(history.map(({ counterparty }) => counterparty));
-  if (page) charges = new Map(found.map((charge) => [charge.key, { ...charge, isRevoked: revoked.has(charge.key) }]));
+  if (payments) charges = new Map(found.map((charge) => [charge.key, charge]));
   charges ??= new Map(); // Without a history, the sessions still show when a payment can come.
   for (const listener of listeners) listener();
   return undefined;

@@ -111,10 +111,10 @@ function drawSubscription(session) {
  * @param {import("./charges.js").Charge} charge
  */
 function drawEnded(charge) {
-  const { key, payees, amount, mint, isRevoked } = charge;
+  const { key, payees, amount, mint, hasRunOut } = charge;
   const paid = describeEnded(charge);
   if (paid === "" || sessions === undefined || liveOf(sessions, key).length > 0) return [];
-  return [drawPlan(key, payees, money(amount, mint), [`${isRevoked ? "Cancelled" : "Ended"}. ${paid}`], [])];
+  return [drawPlan(key, payees, money(amount, mint), [`${hasRunOut ? "Ended" : "Cancelled"}. ${paid}`], [])];
 }
 
 function draw() {

@@ -321,7 +321,7 @@ function labelOf(link, stage, deposit) {
  * @param {Renewal | undefined} unpaid is the next payment, if the balance does not cover it.
  */
 function titleOf({ key }, { name }, unpaid) {
-  if (name === "over") return charges?.get(key)?.isRevoked ? "Cancelled" : "Ended";
+  if (name === "over") return charges?.get(key)?.hasRunOut ? "Ended" : "Cancelled";
   return unpaid && unpaid.due <= now() ? "Payment overdue" : (Object(titles)[name] ?? "Subscription");
 }
 
