@@ -287,7 +287,7 @@ async function swap ({ net, browser }) {
   await page.getByRole('link', { name: 'Buy 3 GEM' }).click();
   await page.getByRole('button', { name: 'Practice wallet' }).click();
   await page.getByRole('button', { name: 'Get test money' }).click();
-  await page.locator('#balances .big', { hasText: /^1000$/ }).waitFor();
+  await page.locator('#balances .big', { hasText: /^1,000$/ }).waitFor();
   for (const name of ['Open an account for GEM', 'Buy for 1 TUSD']) {
     await page.locator('#deal button', { hasText: name }).waitFor();
     await page.locator('#signing').waitFor({ state: 'hidden' });

@@ -163,7 +163,7 @@ test('an unchanged form pays nothing from another account, or once the storage h
   await press(page, 'Disconnect');
   await page.getByRole('button', { name: 'Practice wallet' }).click();
   await press(page, 'Get test money');
-  await sees(page, '#balances .big', /^1000$/);
+  await sees(page, '#balances .big', /^1,000$/);
   await press(page, 'Pay');
   await sees(page, '#notice-text', 'Another account has signed this already');
 

@@ -106,7 +106,7 @@ test('the wallet page opens a session that spends at once, and ends it', bounded
   await page.goto(`${net.nodes[0]}/wallet`);
   await page.getByRole('button', { name: 'Practice wallet' }).click();
   await press('Get test money');
-  await page.locator('#balances .big', { hasText: /^1000$/ }).first().waitFor();
+  await page.locator('#balances .big', { hasText: /^1,000$/ }).first().waitFor();
 
   const key = keyOf(3);
   await page.getByRole('tab', { name: 'Budgets' }).click();

@@ -471,7 +471,7 @@ test('a newcomer pays with the practice wallet and test money, and stays connect
   await picture(page, 'practice');
   await page.getByRole('button', { name: 'Practice wallet' }).click();
   await press(page, 'Get test money');
-  await sees(page, '#balances .big', /^1000$/);
+  await sees(page, '#balances .big', /^1,000$/);
   await picture(page, 'practice-funded');
 
   await press(page, 'Try a checkout');

@@ -24,7 +24,7 @@ test('the pages show a payment as confirmed long before it settles', { timeout: 
   await page.goto(`${net.nodes[0]}/wallet`);
   await page.getByRole('button', { name: 'Practice wallet' }).click();
   await press('Get test money');
-  await sees('#balances .big', /^1000$/);
+  await sees('#balances .big', /^1,000$/);
   await press('Try a checkout');
   await press('Pay');
   await sees('#checkout-title', /^Confirmed$/);

@@ -39,7 +39,7 @@ test("on a network's own chain MetaMask pays with test money, and refuses transa
   await sees(page, '#limits', /refuse to deposit or withdraw.*practice wallet/);
 
   await press(page, 'Get test money');
-  await sees(page, '#balances .big', /^1000$/);
+  await sees(page, '#balances .big', /^1,000$/);
   await pay(page, net.file.feeOwner, '1');
   await sees(page, '#intents', 'It is settled');
   assert.deepEqual(calls, ['signMessage']);

@@ -24,7 +24,7 @@ async function open (t, name, signer, device) {
 
 async function getTestMoney (page) {
   await press(page, 'Get test money');
-  await sees(page, '#balances .big', /^1000$/);
+  await sees(page, '#balances .big', /^1,000$/);
 }
 
 test('a wallet that signs only transactions is warned first, and then deposits and withdraws', bounded, async (t) => {
@@ -71,7 +71,7 @@ test('test money whose answer was lost is deposited once', bounded, async (t) =>
 
   await press(page, 'Get test money');
   await sees(page, '#result', 'You got 1,000 TUSD');
-  await sees(page, '#balances .big', /^1000$/);
+  await sees(page, '#balances .big', /^1,000$/);
   assert.deepEqual(signed, []);
 });
 
