@@ -1,10 +1,12 @@
 """Lets the waits of one client take turns, so that its requests do not grow with their number."""
 
 import contextlib
+import math
 import threading
 import time
 from collections import OrderedDict
 from collections.abc import Hashable, Iterator
+from contextvars import ContextVar
 
 # The seconds between two requests of a wait, or of a queue of waits.
 POLL = 0.5
@@ -16,6 +18,10 @@ _MANY = 32
 _THRIFT_TIME = 60
 # The requests a second that it makes during that time, just below the limit of a public address.
 _THRIFT_RATE = 49
+# The seconds by which urgent requests can delay others. They never wait, so nothing else would bound that delay.
+_MAX_DELAY = 1
+
+_seated: ContextVar[Seat | None] = ContextVar("seated", default=None)  # the running wait of a thread
 
 
 class Pace:
@@ -27,13 +33,16 @@ class Pace:
         self._next_turn = 0.0
 
     def take(self, requests: int = 1, *, is_urgent: bool = False) -> None:
-        """Waits for the turn of some requests. Urgent ones leave at once, and delay later ones instead."""
+        """Waits for the turn of some requests. Urgent ones leave at once, and delay later ones instead.
+        Those of a wait leave at its end at the latest."""
+        end = seat.end if (seat := _seated.get()) else math.inf
         with self._lock:
             now = time.monotonic()
             turn = max(now, self._next_turn)
-            self._next_turn = turn + requests / self._rate
-        if turn > now and not is_urgent:
-            time.sleep(turn - now)
+            if turn <= (now + _MAX_DELAY if is_urgent else max(now, end)):
+                self._next_turn = turn + requests / self._rate
+        if (pause := min(turn, end) - now) > 0 and not is_urgent:
+            time.sleep(pause)
 
 
 class Seat:
@@ -43,6 +52,7 @@ class Seat:
         self.bell = threading.Condition(lock)
         self.queue: Hashable = None
         self.is_called = False
+        self.end = math.inf  # when it times out
 
     def call(self) -> None:
         """Ends the wait's sleep, or prevents its next one."""
@@ -90,11 +100,13 @@ class Crowd:
     def seat(self) -> Iterator[Seat]:
         """Counts a wait, or a call that pays, for as long as it runs."""
         seat = Seat(self._lock)
+        outer = _seated.set(seat)
         try:
             self._seats.add(seat)
             yield seat
         finally:
             self._seats.discard(seat)
+            _seated.reset(outer)
 
     def sleep(self, seat: Seat, name: Hashable, end: float, interval: float = POLL) -> None:
         """Sleeps in a queue until the wait is called, has been first in it for `interval`, or has reached its `end`.

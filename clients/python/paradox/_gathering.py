@@ -37,40 +37,40 @@ class Gathering[Item, Result]:
     def run(self, item: Item, perform: Callable[[list[Item]], list[Result]], interval: float) -> Result:
         """Returns the result for an item. `interval` has the seconds from one group to the next. If `perform` raises,
         every thread of the group gets that error."""
-        with self._lock:
-            group = self._open = self._open or _Group()
-            index = len(group.items)
-            group.items.append(item)
-            group.threads.add(threading.get_ident())
-            if len(group.items) == _MAX_ITEMS:
-                self._close(group)
-            elif self._previous <= group.threads:
-                group.is_complete.set()
+        index = -1
+        try:  # Wherever the first thread is interrupted, it must release the others.
+            with self._lock:
+                group = self._open = self._open or _Group()
+                index = len(group.items)
+                group.items.append(item)
+                group.threads.add(threading.get_ident())
+                if len(group.items) == _MAX_ITEMS:
+                    self._close(group)
+                elif self._previous <= group.threads:
+                    group.is_complete.set()
 
-        if index == 0:
-            return self._lead(group, perform, interval)[0]
+            if index == 0:
+                self._lead(group, perform, interval)
+        except BaseException as failure:
+            if index == 0 and not group.results.done():
+                with self._lock:
+                    self._close(group)
+                interrupted = InterruptedError("the thread that did the work of this call was interrupted")
+                group.results.set_exception(failure if isinstance(failure, Exception) else interrupted)
+            raise
+
         if error := group.results.exception():
             raise copy.copy(error) from error  # Callers add notes to their errors.
         return group.results.result()[index]
 
     def _lead(
         self, group: _Group[Item, Result], perform: Callable[[list[Item]], list[Result]], interval: float
-    ) -> list[Result]:
-        try:
-            group.is_complete.wait(max(0, self._closed + interval - time.monotonic()))
-            with self._turn:
-                with self._lock:
-                    self._close(group)
-                results = perform(group.items)
-        except BaseException as error:
+    ) -> None:
+        group.is_complete.wait(max(0, self._closed + interval - time.monotonic()))
+        with self._turn:
             with self._lock:
                 self._close(group)
-            interrupted = InterruptedError("the thread that did the work of this call was interrupted")
-            group.results.set_exception(error if isinstance(error, Exception) else interrupted)
-            raise
-
-        group.results.set_result(results)
-        return results
+            group.results.set_result(perform(group.items))
 
     def _close(self, group: _Group[Item, Result]) -> None:
         if self._open is group:

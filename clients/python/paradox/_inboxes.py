@@ -15,6 +15,7 @@ type Row = dict[str, Any]
 
 _MAX_PAGES = 50  # of one poll, with 200 rows each. A wait's own search finds what lies beyond them.
 _MAX_UNSETTLED = 200  # the unsettled payments that a node lists
+_MAX_RETRIES = 3  # of a hint whose check fails. After them, the wait relies on its turn to search.
 _SEARCH_TIME = 0.1  # seconds between two searches, so that they leave most requests of a public address to others
 
 
@@ -37,7 +38,7 @@ class _Inbox:
         if time.monotonic() >= self._due and self._lock.acquire(blocking=False):
             try:
                 self._due = time.monotonic() + POLL / 2
-                with contextlib.suppress(*BAD_ANSWER):  # The wait's own search reports a node that fails.
+                with contextlib.suppress(*BAD_ANSWER, OverflowError):  # The wait's own search reports a failure.
                     self._read(node)
             finally:
                 self._lock.release()
@@ -76,15 +77,23 @@ class Inboxes:
         """Yields the pause between two searches of a wait. That takes whether the last search has failed, and returns
         the rows that may pay the request."""
         crowd, name = node._crowd.get(), (request.to, state)
+        retries: list[list[Row]] = []
 
         def pause(has_failed: bool) -> list[Row]:
+            if has_failed and retries:  # No later poll repeats a hint, and the wait's turn may be minutes away.
+                crowd.sleep(seat, seat, end)
+                return retries.pop()
+
             interval = _SEARCH_TIME if inbox.is_cut else max(POLL, _SEARCH_TIME * len(self._all))
             crowd.sleep(seat, (*name, has_failed), end, interval)
             if seat not in inbox.hints and len(inbox.waits) > 1 and crowd.shares_polls():
                 inbox.poll(node)
-            return inbox.hints.pop(seat, [])
+            hints = inbox.hints.pop(seat, [])
+            retries[:] = [hints] * _MAX_RETRIES if hints else []
+            return hints
 
         with crowd.seat() as seat:
+            seat.end = end
             with self._lock:  # It precedes the first search, so that no row falls between that and a poll.
                 inbox = self._all.setdefault(name, _Inbox(*name))
                 inbox.waits[seat] = request.reference

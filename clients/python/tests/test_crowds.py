@@ -26,6 +26,7 @@ from paradox import Client, IntentError, NodeError, Outbox, ParadoxError, ProofE
 from paradox import encoding as enc
 from paradox._crowd import Crowd, Seat
 from paradox._gathering import Gathering
+from paradox._inboxes import _Inbox
 from paradox._statuses import _expand
 from paradox.postgres import PostgresOutbox
 from stores import POOLER
@@ -184,6 +185,31 @@ class Waits(WithABackend):
         short.result()
         self.assertLess(self.client.asked["search"], 24, self.client.asked)
 
+    def test_a_hint_outlasts_a_failed_lookup(self) -> None:
+        self.crowd_in(5)
+        self.enterContext(mock.patch.object(self.crowd, "sleep"))
+        request, inboxes = self.client.request(PLAYER.address, "USDC", "1", "order 1"), self.client._inboxes.get()
+        self.client.settle([id := self.send(1)])
+        with contextlib.ExitStack() as waits:
+            pause, _ = (waits.enter_context(inboxes.waiting(self.client, request, "settled", math.inf)) for _ in "ab")
+            hints = [[row["id"] for row in pause(has_failed)] for has_failed in (False, True, True, True, True)]
+        self.assertEqual(hints, [[id]] * 4 + [[]])
+
+    def test_an_impossible_height_in_a_shared_poll_ends_no_wait(self) -> None:
+        page = {"history": [{"id": "a", "state": "settled", "height": math.inf}]}
+        with mock.patch.object(self.client, "_ask_once", return_value=page):
+            (inbox := _Inbox(PLAYER.address, "settled")).poll(self.client)
+        self.assertEqual(inbox._height, 0)
+
+    def test_a_wait_takes_no_turn_beyond_its_timeout(self) -> None:
+        id, request = self.send(1), self.client.request(PLAYER.address, "USDC", "1", "order 1")
+        self.crowd.note_limit()
+        self.crowd._pace._next_turn = time.monotonic() + 3600  # Many other waits are ahead.
+        for wait, what in (self.client.wait, id), (self.client.wait_for_payment, request):
+            with self.subTest(wait.__name__), mock.patch("time.sleep") as slept:
+                self.assertRaises(TimeoutError, wait, what, timeout=0)
+                self.assertEqual([call.args[0] for call in slept.call_args_list if call.args[0] > 0], [])
+
     def test_a_row_from_before_a_request_does_not_pay_it(self) -> None:
         self.client.settle([id := self.send(1)])
         request = self.client.request(PLAYER.address, "USDC", "1", "order 1", since=int(time.time()))
@@ -323,6 +349,22 @@ class Payments(WithABackend):
         outbox._commit_together([lambda: outbox._add_note("first", "a"), fail])
         self.assertEqual([outbox._note("first"), outbox._note("second")], ["a", None])
 
+    def test_no_payment_leaves_from_within_a_write(self) -> None:
+        signed = self.client.pay(WALLET, PLAYER.address, "USDC", "1", reference="signed")
+        self.enterContext(mock.patch.object(self.crowd, "shares_payments", return_value=False))
+        with self.client.outbox._transaction():  # A signal's handler can run here.
+            self.assertRaises(sqlite3.OperationalError, self.client.submit, signed)
+            with self.assertRaises(sqlite3.OperationalError):
+                self.client.pay(WALLET, PLAYER.address, "USDC", "1", reference="new")
+        self.assertEqual(self.client.asked["submission"], 0)
+
+    def test_an_interrupted_thread_leaves_no_group_without_a_leader(self) -> None:
+        gathering = Gathering[int, int]()
+        with mock.patch("threading.Event.set", side_effect=[KeyboardInterrupt, None]):
+            self.assertRaises(KeyboardInterrupt, gathering.run, 1, list, 0)
+        self.assertIsNone(gathering._open, "want no open group, because its threads would wait forever")
+        self.assertEqual(gathering.run(2, list, 0), 2)
+
     def test_a_slow_commit_makes_the_next_group_larger(self) -> None:
         gathering, groups, is_done = Gathering[int, int](is_serial=True), [], threading.Event()
         has_begun = threading.Event()
@@ -379,3 +421,11 @@ class Limits(unittest.TestCase):
                 sleep.assert_not_called()
                 crowd.await_turn(is_urgent=False)
                 self.assertAlmostEqual(sum(call.args[0] for call in sleep.call_args_list), want)
+
+    def test_a_burst_of_submissions_delays_reads_by_about_a_second(self) -> None:
+        crowd = Crowd()
+        with mock.patch("time.monotonic", return_value=1000), mock.patch("time.sleep") as sleep:
+            crowd.note_limit()
+            for is_urgent in [True] * 5000 + [False]:
+                crowd.await_turn(is_urgent=is_urgent)
+        self.assertLess(sleep.call_args.args[0], 2)
