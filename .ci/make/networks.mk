@@ -1,5 +1,5 @@
 ##@ Networks under strain
-.PHONY: netns half-alive hostile large upgrade testnet-life committee-life akash-life soak volume years autotls
+.PHONY: netns half-alive hostile large upgrade testnet-day testnet-life committee-life akash-life soak volume years autotls
 
 netns: ## networks of hosts in Linux network namespaces; needs iproute2, nftables, and root or user namespaces
 	.ci/gotest -timeout 15m -skip TestHalfAlive ./test/e2e/netns -args -hosts
@@ -17,6 +17,9 @@ upgrade: postgres-deps ## from the last release: a network member by member whil
 	release=$$(.ci/released) && $(MAKE) --no-print-directory -C "$$release" js-build && \
 	  .ci/postgres .ci/gotest -tags compat -count 1 -timeout 40m -run '^TestUpgrade' ./test/compat -args -release "$$release"
 	.ci/gotest -tags upgrade -timeout 40m -run TestUpgrade ./test/e2e/chaos
+
+testnet-day: ## each kind of testnet stays healthy for a day on a fake clock
+	.ci/gotest -timeout 90m -run TestEachKindOfTestnetStaysHealthy ./testnet -args -whole-day
 
 testnet-life: ## a public testnet from its founding with the last release to its reset, on a host and on akash practice; needs the git history
 	.ci/gotest -tags upgrade -timeout 30m -run TestTheLifeOfAPublicTestnet ./cli

@@ -77,17 +77,18 @@ func (p pace) checks(f *network.File) (out []wire.Check) {
 			f.Gap, needed, spare.Round(100*time.Millisecond))
 	}
 
-	tick := time.Duration(f.Params.Tick) * time.Millisecond
-	if tick < inspect.LeastTick {
-		return out // a local network's: no founding measures a tick so short, and such networks have a cut margin to match
+	if f.Params.IsLocal() {
+		return out // Its nodes are near their chain, so its cut margin and its tick are short on purpose.
 	}
+
+	tick := time.Duration(f.Params.Tick) * time.Millisecond
 	now := inspect.Pace{Slot: slot, Finality: least}
 	if now.CutMargin() > paceFactor*f.Params.CutMargin {
 		warn("cut margin", "Members may not have seen the deposits of a proposal, and decide it late. ",
 			"the network's cut margin is %d slots of %s, and %d are needed",
 			f.Params.CutMargin, slot.Round(time.Millisecond), now.CutMargin())
 	}
-	if now.Tick() > paceFactor*tick {
+	if f.Params.Slice == 0 && now.Tick() > paceFactor*tick { // A window's tick does not depend on the cluster.
 		warn("tick", "Heights are decided faster than the chain can settle them. ",
 			"the network's tick is %s, and founding would measure %s now", tick, now.Tick())
 	}

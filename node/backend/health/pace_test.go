@@ -33,6 +33,12 @@ func measured(m inspect.Pace, looks int) (p pace) {
 // TestAClusterThatHasChanged: health warns of each parameter that a cluster has left, with the figures and the remedy, and of none that fits.
 func TestAClusterThatHasChanged(t *testing.T) {
 	local := &network.File{Gap: network.LocalGap, Params: network.LocalParams()}
+	demo := &network.File{Gap: network.LocalGap, Params: network.LocalParams()}
+	demo.Params.SetWindow(5*time.Second, 4)
+
+	windowed := foundedOn(towerBFT())
+	windowed.Params.SetWindow(5*time.Second, 4)
+
 	for what, c := range map[string]struct {
 		file *network.File
 		now  inspect.Pace
@@ -42,6 +48,8 @@ func TestAClusterThatHasChanged(t *testing.T) {
 		"the same, of before":                       {foundedOn(towerBFT()), towerBFT(), nil},
 		"a local network, whose times are its own":  {local, inspect.Pace{Slot: 40 * time.Millisecond, Finality: 2}, nil},
 		"slots that are a little shorter than then": {foundedOn(alpenglow()), inspect.Pace{Slot: 200 * time.Millisecond, Finality: 1}, nil},
+		"a local network with a window":             {demo, rapid(), nil},
+		"a window, which sets the tick":             {windowed, towerBFT(), nil},
 
 		"a local network on a chain of before": {local, towerBFT(), []string{"gap: after 32 slots"}},
 		"a cluster that has become slower": {foundedOn(alpenglow()), towerBFT(),
