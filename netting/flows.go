@@ -16,6 +16,8 @@ type Flows struct {
 	Asset    string
 	Payments int // those between different wallets
 	Gross    Int128
+	// Deliveries counts the sales whose goods are this mint. Their prices are payments in another one.
+	Deliveries int
 
 	// FeeAccount has received the Fees, which are a part of Gross. It is empty if there are none.
 	FeeAccount string
@@ -59,6 +61,12 @@ func (f *Flows) AddShare(from, to string, amount uint64) {
 
 	f.Add(from, to, amount)
 	f.Payments = payments
+}
+
+// AddDelivery adds the tokens that a seller delivers, which are owed but are not a payment.
+func (f *Flows) AddDelivery(from, to string, amount uint64) {
+	f.AddShare(from, to, amount)
+	f.Deliveries++
 }
 
 // AddFee adds the fee of a payment, which is owed but is not a payment of its own. All fees go to one account.

@@ -72,9 +72,16 @@ func (d *drawing) headline() {
 	}
 }
 
-// subtitle counts the payments and their wallets, and names the fees apart.
+// subtitle counts the payments, the deliveries and their wallets, and names the fees apart.
 func (d *drawing) subtitle() string {
-	text := plural(d.flows.Payments, "payment") + " between " + plural(d.flows.Wallets(), "wallet")
+	text := plural(d.flows.Payments, "payment")
+	if n := d.flows.Deliveries; n > 0 {
+		text += " and the goods of " + plural(n, "sale")
+	}
+
+	if d.flows.Deliveries == 0 || !d.labels.Narrow { // A phone has no room for both.
+		text += " between " + plural(d.flows.Wallets(), "wallet")
+	}
 
 	switch {
 	case d.flows.Fees.Sign() == 0:
