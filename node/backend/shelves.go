@@ -34,3 +34,6 @@ func (be *Backend) NewSales(catalogues func() *catalogue.Set) *sales.Index {
 
 // Royalty returns the royalty of an item for the market's pages, in hundredths of a percent.
 func (be *Backend) Royalty(item string) (uint16, error) { return query.RoyaltyOf(be.queries, item) }
+
+// ItemsNamed returns the items of any issuer that have a name, for the pages' search.
+func (be *Backend) ItemsNamed(name string) ([]string, error) { return query.ItemsNamed(be.queries, name) }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/market/sales"
 	"github.com/phantom-paradox/paradox/wire"
@@ -49,4 +50,25 @@ func RoyaltyOf(rd *Reader, item string) (uint16, error) {
 	}
 
 	return v.Royalty(item)
+}
+
+const (
+	// maxNamesakes is how many items of one name a search returns, which is a page of them.
+	maxNamesakes = 50
+	// maxItemsSearched bounds the items that a search by name reads, because the state sorts them by their issuers.
+	maxItemsSearched = 20_000
+)
+
+// ItemsNamed returns the items of any issuer that have a name. It can miss some on a network with very many items.
+func ItemsNamed(rd *Reader, name string) ([]string, error) {
+	if _, _, isName := intent.ItemIssuer(intent.Key{}.String() + "/" + name); !isName {
+		return nil, nil
+	}
+
+	v, _, err := rd.State()
+	if err != nil {
+		return nil, err
+	}
+
+	return v.ItemsNamed(name, maxNamesakes, maxItemsSearched)
 }

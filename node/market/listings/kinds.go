@@ -18,7 +18,8 @@ const maxStale = 1024
 type Query struct {
 	wire.Page
 
-	// Words must all occur in the name of the card or of the item. If no kind has them, those of its studio count too.
+	// Words must all occur in the name of the card or of the item. If no kind has them, its studio and its traits
+	// count too.
 	Words        string
 	Issuer, Mint *intent.Key
 	Descending   bool
@@ -70,7 +71,7 @@ func (x *Index) selected(q Query) iter.Seq[*shelf] {
 
 	finds := words.finds
 	if !slices.ContainsFunc(x.stock.listed, finds) {
-		finds = func(s *shelf) bool { return words.isIn(s.name, s.studio) }
+		finds = func(s *shelf) bool { return words.isIn(s.name, s.about) }
 	}
 
 	selects := func(s *shelf) bool {

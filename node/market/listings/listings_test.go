@@ -272,3 +272,16 @@ func FuzzQuery(f *testing.F) {
 		}
 	})
 }
+
+func TestASearchFindsTraits(t *testing.T) {
+	studio := cataloguetest.Studio{Key: ed25519.NewKeyFromSeed(make([]byte, 32)), Network: &intent.Network{Name: "test"},
+		Items: map[string]cataloguetest.Card{
+			"cup-": {Name: "Cup", Attributes: []catalogue.Attribute{{Trait: "Stone", Value: "Amethyst"}}},
+			"mug-": {Name: "Mug"},
+		}}
+	m := newMarket(catalogue.NewSet([]*catalogue.Studio{studio.Open(t)}, nil))
+
+	if got := m.allKinds(t, Query{Words: "amethyst"}); len(got) != 1 || got[0].Key != "cup-" {
+		t.Errorf("got %+v, want the cup alone", got)
+	}
+}

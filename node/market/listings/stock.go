@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/google/btree"
 
@@ -30,7 +31,7 @@ type shelf struct {
 	kind   catalogue.Match
 	name   string                // name is the card's name, folded for searches.
 	key    string                // key is the kind's key, also folded.
-	studio string                // studio has the name and the domain of the kind's studio, also folded.
+	about  string                // about is the result of aboutOf, also folded.
 	offers *btree.BTreeG[*Offer] // offers is nil until the first one comes.
 	counts map[int]int           // counts has the number of offers by the rank of their mint, and no zeros.
 }
@@ -80,11 +81,21 @@ func newStock(set *catalogue.Set) *stock {
 	return s
 }
 
+// aboutOf returns the name and the domain of a kind's studio, and the traits on its card.
+func aboutOf(kind catalogue.Match) string {
+	words := []string{kind.Studio.Collection.Name, kind.Studio.Domain}
+	for _, a := range kind.Card.Attributes {
+		words = append(words, a.Trait, a.Value)
+	}
+
+	return strings.Join(words, " ")
+}
+
 // openShelf returns the shelf of a kind, which it adds if there is none.
 func (s *stock) openShelf(kind catalogue.Match) *shelf {
 	if s.shelves[kind] == nil {
 		s.shelves[kind] = &shelf{kind: kind, name: fold(kind.Card.Name), key: fold(kind.Key),
-			studio: fold(kind.Studio.Collection.Name + " " + kind.Studio.Domain)}
+			about: fold(aboutOf(kind))}
 	}
 
 	return s.shelves[kind]
