@@ -56,7 +56,8 @@ func TestAHostAmendsItsTestnetWithOneCommand(t *testing.T) {
 
 	host.types("paradox network amend --home demo/nodes/member1 --max-items 5000")
 
-	if page := string(getBody(t, address+"/members")); !strings.Contains(page, "max_items 5000</b></span><span>approved") {
+	const proposal = "Raise the limit of items per issuer from 1,024 to 5,000.</b></span><span>It has 1 of the"
+	if page := string(getBody(t, address+"/members")); !strings.Contains(page, proposal) {
 		t.Errorf("got the page\n%s\nwant the waiting amendment in it", page)
 	}
 
@@ -66,7 +67,7 @@ paradox testnet amend --home demo --test-mint EURC
 paradox testnet amend --home demo --test-mint TUSD || echo twice $?`)
 	host.hasSaid("max_items from 1024 to 5000", "mint EURC at", "twice 2")
 
-	if page := string(getBody(t, address+"/members")); !strings.Contains(page, "mint EURC at") {
+	if page := string(getBody(t, address+"/members")); !strings.Contains(page, "Added the token EURC at") {
 		t.Errorf("got the page\n%s\nwant the adopted mint in it", page)
 	}
 

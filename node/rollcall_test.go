@@ -81,7 +81,7 @@ func TestARemovalThatWouldEndTheQuorumWaits(t *testing.T) {
 	c.waitsFor(0, "m3")
 	c.moves(0, a, b)
 	c.waitsFor(1, "m3")
-	c.shows(1, "/members", "it waits for m3")
+	c.shows(1, "/members", "It waits for m3")
 
 	c.start(3)
 	c.epoch(1)
@@ -164,7 +164,7 @@ func TestAnAbsentMemberIsRemovedAndTheNextIsReported(t *testing.T) {
 	c.epoch(1)
 	c.start(4)
 	c.shows(4, "/health", "paradox network join --name m4")
-	c.shows(0, "/health", "no member is absent; 1 more member can fail")
+	c.shows(0, "/health", "no member is absent; the network keeps running without 1 more member")
 
 	c.halt(3)
 	c.shows(0, "/health", `"name":"committee","status":"degraded","detail":"m3 has been absent since`)

@@ -56,7 +56,7 @@ func TestThePagesShowSalesAndWhoGetsWhat(t *testing.T) {
 		t.Helper()
 		c.wait("both sales are counted", func() bool { return strings.Count(c.page(ofStudio), `href="/intent/`) == 2 })
 		c.wantText(ofStudio, `Sales in \S+ 2 1 from the studio 1 resale Volume 14 \S+ 4 \S+ from the studio 10 \S+ in `+
-			`resales Royalties earned 0\.5 .* cover the sales that settled from \d+ \w+, 00:00 to`, "has not read")
+			`resales Royalties earned 0\.5 .* cover the sales that settled from \d+ \w+ \d+, 00:00 UTC to`, "has not read")
 	}
 
 	wantFigures()
@@ -72,9 +72,15 @@ func TestThePagesShowSalesAndWhoGetsWhat(t *testing.T) {
 	c.wantText("/intent/"+issued[0].String(), "royalty 5 % of each resale", "Who gets what")
 	c.wantText("/intent/"+bought.String(),
 		`Who gets what Seller \S+ 9\.3 .*Royalty to the issuer \S+ 0\.5 .*Together 10 `, "Payee")
-	c.wantText("/wallet/"+studio.Public.String(), `royalty : sword-1 &#43;0\.5 `, "share of")
-	c.wantText("/wallet/"+studio.Public.String()+"/"+sold, `royalty .* sword-1: 0\.5 `, "share of")
-	c.wantText("/wallet/"+platform.Public.String(), `share of a sale : sword-1 &#43;0\.2 `, "royalty")
+
+	const ofSword = ` a sale of “ Sword ” \(sword-1, issued by `
+
+	for _, path := range []string{"", "/" + sold} {
+		c.wantText("/wallet/"+studio.Public.String()+path, `Received 0\.5 \S+ as a royalty on`+ofSword, "share of")
+	}
+
+	c.wantText("/wallet/"+platform.Public.String(), `Received 0\.2 \S+ as a share of`+ofSword, "royalty")
+	c.wantText("/wallet/"+ann.Public.String(), `Sold “ Sword .* and received 9\.3 .* Bought “ Sword .* for 4 `, "lacks")
 
 	paid := c.take(0, c.sign(ann, intent.Intent{
 		Kind: intent.Pay, To: &ben.Public, Mint: byBid.Mint, Amount: 9e6, Fee: intent.Fee(10e6, c.file.FeeBps),
@@ -86,9 +92,9 @@ func TestThePagesShowSalesAndWhoGetsWhat(t *testing.T) {
 	height := fmt.Sprint(c.nodes[0].status.Status().Height)
 	c.wantText("/intent/"+paid[0].String(), `Payee \S+ 9 \S+ Share to \S+ 1 \S+ Together 10 .* shares 1 \S+ to `+
 		platform.Public.String(), "Seller|map")
-	c.wantText("/wallet/"+ann.Public.String(), `pay −9 .* share of a payment −1 `, "royalty")
-	c.wantText("/wallet/"+platform.Public.String()+"/"+height, `share of a payment .* 1 `, "royalty")
-	c.wantText("/round/"+height, `plus 1 \S+ in 1 share`, "including")
+	c.wantText("/wallet/"+ann.Public.String(), `Paid 9 .* −9 .* Paid 1 \S+ to \S+ as a share of a payment −1 `, "royalty")
+	c.wantText("/wallet/"+platform.Public.String()+"/"+height, `Received 1 \S+ as a share of a payment`, "royalty")
+	c.wantText("/round/"+height, `paid 10 \S+ to \S+ and 1 other`, "lacks")
 	c.wantText("/round/"+height, "1 payment between 3 wallets", "2 payments")
 
 	if page := c.page("/round/" + height); !strings.Contains(page, `href="/wallet/`+platform.Public.String()) {

@@ -92,7 +92,8 @@ func TestTheShopGroupsWhatCanBeBoughtByKind(t *testing.T) {
 	c.wantText("/find?q=dragon+sword", "Dragon Sword", "Arrow|not listed")
 	c.wantText("/find?q=lamp", "lamp-2 .* not listed here", "Arrow")
 	c.wantText(cards+"?name=%D0%BB%D1%83%D0%BA", "Лук", "Arrow")
-	c.wantText(cards+"?kind=ds-", `Dragon Sword ds-0 .* Terms: A fee applies\. 5 .* Buy`, "Buy.*Buy|not listed")
+	c.wantText(cards+"?kind=ds-", `Terms: A fee applies\. Dragon Sword ds-0 from the studio .* 5 .* Buy`,
+		"Buy.*Buy|not listed|Terms.*Terms")
 	c.wantText("/market?listed=no", "ds-0 issued by .* not listed here", "Dragon Sword|arrow")
 
 	if got, pages := c.browse(cards + "?kind=arrow-"); len(got) != len(arrows) || pages != 2 {
@@ -104,7 +105,7 @@ func TestTheShopGroupsWhatCanBeBoughtByKind(t *testing.T) {
 	c.wantText("/market", `59 offers from 0\.11 `, "60 offers")
 
 	seller := "/wallet/" + studio.Public.String()
-	c.wantText(seller, `61 open offers .* arrow-0 .*0\.1 `, "ask arrow-[1-9]")
+	c.wantText(seller, `61 open offers .*\(arrow-0, .*0\.1 `, `Offer “ Arrow ” \(arrow-[1-9]`)
 
 	if got, _ := c.browse("/offers/" + studio.Public.String()); len(got) != 61 {
 		t.Errorf("got %d offers of the seller, want 61", len(got))

@@ -1,8 +1,10 @@
 package api
 
 import (
+	"maps"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -23,6 +25,24 @@ func TestPagesHaveOneWordForAHeight(t *testing.T) {
 		_, page := fetch(t, h.URL+path)
 		if found := other.Find(tags.ReplaceAll(page, []byte(" "))); found != nil {
 			t.Errorf("%s: got %q, want the word height", path, found)
+		}
+	}
+}
+
+func TestEachPageExplainsTheTermsThatItUses(t *testing.T) {
+	_, h := serve(t, newFake(t), 0)
+	paths := slices.AppendSeq([]string{"/", "/rounds", "/members", "/receipt", "/market"}, maps.Keys(leafs(t)))
+	tags := regexp.MustCompile(`(?s)^.*<main|<[^>]*>`)
+
+	for _, path := range paths {
+		_, page := fetch(t, h.URL+path)
+		text := tags.ReplaceAll(page, []byte(" "))
+
+		for _, term := range []string{"height", "intent", "mint", "entry", "vault", "netting", "quorum", "chunk", "nonce"} {
+			isUsed := regexp.MustCompile(`(?i)\b` + term + `s?\b`).Match(text)
+			if isUsed && !regexp.MustCompile(`(?i)<dfn>`+term).Match(page) {
+				t.Errorf("%s: got the term %q, want its explanation too", path, term)
+			}
 		}
 	}
 }

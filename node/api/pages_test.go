@@ -72,8 +72,8 @@ func TestAWalletsPageTellsWhatWaits(t *testing.T) {
 // Operators approve a weight, so the page of the members has it.
 func TestTheMembersPageHasTheWeightOfACandidate(t *testing.T) {
 	_, h := serve(t, newFake(t), 0)
-	if _, b := fetch(t, h.URL+"/members"); !strings.Contains(string(b), "m5, weight 1") {
-		t.Errorf("got %s, want \"m5, weight 1\" in it", b)
+	if _, b := fetch(t, h.URL+"/members"); !strings.Contains(string(b), "Admit m5, with 1 vote") {
+		t.Errorf("got %s, want the candidate and its vote in it", b)
 	}
 }
 
@@ -89,7 +89,8 @@ func TestStatementPage(t *testing.T) {
 	}
 	text := string(b)
 	for _, says := range []string{">10<", "+ 0.000005<", "− 0.000003<", ">10.000002<", "+ 0<", "− 2.002<", ">7.998002<", key.String() + "/sword",
-		"−2 USDC fee 0.002", `href="/wallet/` + other.String(), `href="/api/rounds/7/wallets/` + key.String(), `href="?after=50"`} {
+		"Paid 2 USDC to", "plus a fee of 0.002 USDC", `href="/wallet/` + other.String(),
+		`href="/api/rounds/7/wallets/` + key.String(), `href="?after=50#intents"`} {
 		if !strings.Contains(text, says) {
 			t.Errorf("the page does not say %q: %s", says, text)
 		}

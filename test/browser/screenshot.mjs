@@ -1,4 +1,5 @@
 // Takes the README's picture from the status page of a running testnet: make screenshot
+//   PHONE=FILE   also keeps the page's first screen on a phone
 import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 import { deadline, start } from './network.mjs';
@@ -19,6 +20,13 @@ try {
   // The first heights have few payments, so wait until the page offers four.
   await page.locator('#netting-heights button').nth(4).waitFor();
   await page.locator('#netting').screenshot({ path });
+
+  if (process.env.PHONE) {
+    await page.setViewportSize({ width: 390, height: 844 });
+    await page.evaluate('scrollTo(0, 0)');
+    await page.locator('#netting img[src$="narrow=true"]').waitFor();
+    await page.screenshot({ path: process.env.PHONE });
+  }
 } finally {
   await browser.close();
   await network.stop();

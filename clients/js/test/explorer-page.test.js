@@ -184,7 +184,7 @@ browserTest('the open pages follow a member\'s end, the loss of the quorum, and 
   const online = (tab, count) => tab.sees('#members', new RegExp(`^(?:(?:(?!online).)*online){${count}}(?!.*online)`));
 
   await t.test('all is well', async () => {
-    await own.members.sees('#margin', '1 more of the members can fail');
+    await own.members.sees('#margin', 'keeps running even if it loses 1 more member');
     for (const { front, health, members } of [own, other]) {
       for (const tab of [front, health]) await tab.sees('#verdict', /^healthy$/);
       await online(members, 4);
@@ -219,7 +219,7 @@ browserTest('the open pages follow a member\'s end, the loss of the quorum, and 
     }
     await own.front.sees('#banner.unhealthy', /payments (may not settle|are not settling)/);
     await own.health.sees('#failing [data-key=committee]', 'not a quorum');
-    assert.doesNotMatch(await own.health.page.innerText('main'), /can fail/);
+    assert.doesNotMatch(await own.health.page.innerText('main'), /can fail|keeps running/);
     const { roll, members } = await api(member, '/api/network');
     assert.deepEqual([roll.quorum, roll.margin, members.length], [false, 0, 4]);
     await own.health.isReadable('health-no-quorum');
@@ -241,7 +241,7 @@ browserTest('the open pages follow a member\'s end, the loss of the quorum, and 
     await world.net.halt();
     for (const [k, { page, sees, reloads, isReadable }] of all.entries()) {
       await sees(shownBanner, 'The node does not answer');
-      assert.doesNotMatch(await page.innerText('main'), /healthy|^online$|more of the members/im, page.url());
+      assert.doesNotMatch(await page.innerText('main'), /healthy|^online$|keeps running/im, page.url());
       assert.deepEqual([await page.innerText('#live'), reloads()], ['not live', 0], page.url());
       await isReadable(`stopped-${k}`);
     }

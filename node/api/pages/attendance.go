@@ -2,7 +2,6 @@ package pages
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -74,7 +73,7 @@ func (a *attendance) MarginText() string {
 		return "One more failure can stop the network."
 	}
 
-	return fmt.Sprint(a.Margin, " more of the members can fail.")
+	return "The network keeps running even if it loses " + countOf(a.Margin, "more member") + "."
 }
 
 // Warning names the missing members, with the margin. It is empty if none is missing.

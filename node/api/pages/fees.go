@@ -1,20 +1,14 @@
 package pages
 
-import (
-	"strconv"
+import "strconv"
 
-	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/network"
-)
-
-// runningNotices returns the rates that a raise has replaced and that are still valid.
-func (s *Site) runningNotices() []intent.EarlierFee {
-	f, ok := s.Network.File.(*network.File)
-	if !ok {
-		return nil
+// MembersPart returns the part of the fees that goes to the members, as a percentage. It is empty if they get none.
+func (l *leaf) MembersPart() string {
+	if l.file == nil || l.file.Params.SettlerBps <= 0 {
+		return ""
 	}
 
-	return f.RunningNotices(s.Clock().Unix())
+	return percentOf(uint64(l.file.Params.SettlerBps))
 }
 
 // percentOf returns a rate in basis points as a percentage.

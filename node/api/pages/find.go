@@ -1,6 +1,7 @@
 package pages
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,8 +42,8 @@ func explainMiss(q string) (problem, remedy string) {
 	}
 
 	return quoted + " is not a height, intent, wallet, item, batch or transaction",
-		"The market has nothing of that name. " +
-			"A height is a number; an intent begins with bafkrei, a batch with bafyrei; an item is ISSUER/NAME."
+		"This node has found no member, token or item of that name either. " +
+			"A height is a number, an intent's id begins with bafkrei, and an item's full name is ISSUER/NAME."
 }
 
 func isNumber(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
@@ -67,8 +68,8 @@ func (l *leaf) knownKeyOf(key intent.Key) *knownKey {
 	if at := slices.IndexFunc(n.Mints, func(m intent.Mint) bool { return m.Mint == key }); at >= 0 {
 		m := n.Mints[at]
 
-		return &knownKey{Title: "Mint " + m.Symbol, Link: "/market?mint=" + key.String(), LinkText: "Offers in " + m.Symbol,
-			What: fmt.Sprintf("the mint of %s, a token with %d decimals", m.Symbol, m.Decimals)}
+		return &knownKey{Title: "Token " + m.Symbol, Link: "/market?mint=" + key.String(), LinkText: "Offers in " + m.Symbol,
+			What: fmt.Sprintf("the mint of %s, which is that token's address on Solana", m.Symbol)}
 	}
 
 	if at := slices.IndexFunc(n.Members, func(m wire.Member) bool { return m.Key == key }); at >= 0 {
@@ -78,8 +79,8 @@ func (l *leaf) knownKeyOf(key intent.Key) *knownKey {
 			LinkText: "The members"}
 	}
 
-	what := map[intent.Key]string{intent.Key(n.Hash): "the hash of this network",
-		n.Chain.Vault: "the account of this network's vault", n.Chain.ProgramID: "the vault's program"}[key]
+	what := map[intent.Key]string{intent.Key(n.Hash): "the hash of this network", n.Chain.ProgramID: "the vault's program",
+		n.Chain.Vault: "the vault, which is the account on Solana that holds this network's deposits"}[key]
 	if what == "" {
 		return nil
 	}
@@ -105,23 +106,44 @@ func subjectOf(r *http.Request) (what, sought string) {
 }
 
 // find redirects from a search text to its page: a height, an intent, a wallet, an item, a batch or a transaction.
-// Other words lead to the market, if it has goods of that name.
+// Other words lead to a member or a token, to the market if it has such goods, or else to the items of that name.
 func (s *Site) find(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), pageTime)
 	defer cancel()
+
+	l := s.newLeaf()
 	q := strings.TrimSpace(r.URL.Query().Get("q"))
-	if to := s.pageOf(ctx, q); to != "" {
+	l.Sought = q[:min(len(q), maxSought)]
+
+	to := s.pageOf(ctx, q)
+	if subject := withoutTitle(q); to == "" && subject != q {
+		q, to = subject, s.pageOf(ctx, subject)
+	}
+
+	if to == "" && s.ItemsNamed != nil {
+		l.Found, _ = s.ItemsNamed(q) // A node that cannot read its state finds nothing.
+	}
+
+	if len(l.Found) == 1 {
+		to = "/item/" + l.Found[0]
+	}
+
+	if to != "" {
 		w.Header().Set("Location", Root(r)+to[1:]) // http.Redirect would make it absolute
 		w.WriteHeader(http.StatusSeeOther)
 		return
 	}
 
-	l := s.newLeaf()
+	if len(l.Found) > 0 {
+		l.Title = "Items of one name"
+		s.writePage(w, r, http.StatusOK, "found", l)
+		return
+	}
+
 	status := http.StatusBadRequest
-	l.Sought = q[:min(len(q), maxSought)]
 	l.Problem, l.Remedy = explainMiss(l.Sought)
-	if isNumber(strings.TrimPrefix(l.Sought, "#")) {
-		l.Problem, l.Remedy = "this node knows no height “"+l.Sought+"”", s.rangeOfHeights(ctx)
+	if number := withoutTitle(l.Sought); isNumber(strings.TrimPrefix(number, "#")) {
+		l.Problem, l.Remedy = "this node knows no height “"+number+"”", s.rangeOfHeights(ctx)
 	} else if _, err := intent.ParseSignature(q); err == nil {
 		status = http.StatusNotFound
 		l.Problem = "this node knows no settlement with that transaction"
@@ -154,9 +176,57 @@ func (s *Site) pageOf(ctx context.Context, q string) string {
 	if height, err := s.heightOf(ctx, q); err == nil {
 		return roundPath(height)
 	}
+	if to := cmp.Or(pathOf(q), s.pageOfName(ctx, q)); to != "" {
+		return to
+	}
 	if !addressLike.MatchString(q) && s.marketFinds(ctx, q) {
 		return "/market?name=" + url.QueryEscape(q)
 	}
+	return ""
+}
+
+// titled matches what pages print as the title of their subject, such as "Height 108".
+var titled = regexp.MustCompile(`(?i)^(?:height|intent|wallet|item|member|token|batch)\s+(\S+)$`)
+
+// withoutTitle returns the subject of a page's title, or else the text itself.
+func withoutTitle(q string) string { return titled.ReplaceAllString(q, "$1") }
+
+// pagePath matches the path of a page. A proxy can put a prefix before it.
+var pagePath = regexp.MustCompile(`/(?:round/\d+|(?:intent|offers|catalogue)/\w+|wallet/\w+(?:/\d+)?|` +
+	`item/\w+/[\w.-]+|rounds|market|members|health|receipt|wallet)$`)
+
+// pathOf returns this node's page for the URL of a page of any node, or "". It never leads to another host.
+func pathOf(text string) string {
+	u, err := url.Parse(text)
+	if err != nil || len(text) > maxSought {
+		return ""
+	}
+
+	path := pagePath.FindString(u.Path)
+	if path == "" && u.Host != "" && strings.Trim(u.Path, "/") == "" {
+		return "/"
+	}
+
+	if path == "" || u.RawQuery == "" {
+		return path
+	}
+
+	return path + "?" + u.Query().Encode()
+}
+
+// pageOfName returns the page of the token or the member with a name, or "".
+func (s *Site) pageOfName(ctx context.Context, name string) string {
+	for _, m := range s.Network.Mints {
+		if strings.EqualFold(m.Symbol, name) {
+			return "/wallet/" + m.Mint.String()
+		}
+	}
+
+	isNamed := func(m wire.Member) bool { return strings.EqualFold(m.Name, name) }
+	if n, err := s.Source.Network(ctx); err == nil && slices.ContainsFunc(n.Members, isNamed) {
+		return "/members"
+	}
+
 	return ""
 }
 

@@ -111,6 +111,10 @@ func (l *leaf) explain(i *wire.IntentStatus) (wire.HealthState, string) {
 func reasonOf(outcome string, why *wire.Why) string {
 	detail := cmp.Or(why.Detail, strings.ReplaceAll(string(why.Code), "_", " "))
 
+	if why.Code == intent.Cancelled {
+		return outcome + ", because it was cancelled"
+	}
+
 	return fmt.Sprintf("%s: %s (`%s`)", outcome, detail, why.Code)
 }
 

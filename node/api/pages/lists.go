@@ -67,9 +67,6 @@ func (l *leaf) Total() (sum uint32) {
 	return sum
 }
 
-// Threshold returns the weight that a quorum exceeds.
-func (l *leaf) Threshold() uint32 { return l.network.Threshold }
-
 // Wanted reports whether a request comes from a person's browser rather than from a program.
 func Wanted(r *http.Request) bool {
 	return r.Method == http.MethodGet && strings.HasPrefix(r.Header.Get("Accept"), "text/html")

@@ -32,6 +32,8 @@ type listedAsk struct {
 	Division *division
 	// RoyaltyRate is the item's royalty as a percentage, or empty.
 	RoyaltyRate string
+	// IsOnKindPage is set if the page states the issuer and the terms once, above all rows.
+	IsOnKindPage bool
 }
 
 func (s *Site) marketPage(ctx context.Context, r *http.Request, l *leaf) (err error) {
@@ -144,6 +146,7 @@ func (s *Site) listAsks(ctx context.Context, l *leaf, f wire.AskFilter, after st
 
 func (s *Site) addAsk(l *leaf, id intent.ID, ask *intent.Signed) {
 	row := listedAsk{Signed: ask, ID: id, Ends: endsIn(ask.Expires - s.Clock().Unix()), Price: l.priceOf(ask)}
+	row.IsOnKindPage = l.Shop.Kind != nil
 	row.Division = l.divisionOf(&ask.Intent)
 
 	if _, name, ok := intent.ItemIssuer(ask.Item); ok {

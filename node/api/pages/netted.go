@@ -93,7 +93,7 @@ func (l *leaf) Speed() *speed {
 
 	for _, p := range slices.Backward(l.Activity.Heights) {
 		if p.Decided > 0 {
-			return &speed{Time: duration(p.Decided), What: fmt.Sprint("for the committee to decide height ", p.Height)}
+			return &speed{Time: duration(p.Decided), What: fmt.Sprint("for the members to decide height ", p.Height)}
 		}
 	}
 

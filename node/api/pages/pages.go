@@ -39,6 +39,7 @@ type leaf struct {
 	Behind               bool   // Behind is set if the page's history lacks the latest settled heights.
 
 	network  *wire.Network
+	file     *network.File // file is nil if the node has only the clients' part of it.
 	explorer func(signature string) string
 
 	catalogues *catalogue.Set
@@ -56,6 +57,7 @@ type leaf struct {
 	Asks     []listedAsk
 	Search   search
 	Item     *wire.Item
+	Found    []string // Found has the items that share the name which was sought.
 	Members  []wire.Member
 	Changes  []wire.Change
 	Evidence []wire.Evidence
@@ -75,13 +77,13 @@ type leaf struct {
 	Wallet    *wire.Wallet
 	Known     *knownKey    // Known is set for an address without an entry that is something else than a wallet.
 	SignsFor  []intent.Key // SignsFor has the wallets that have opened a session for an address without an entry.
-	History   []wire.Happening
 	Unsettled []wire.Happening
-	Voided    []wire.Happening
+	Rows      []historyRow // Rows are those of a history or a statement.
 	Filter    struct{ Direction, Mint string }
 	Statement *wire.Statement
 	Next      string
 	Intent    *wire.IntentStatus
+	Headline  []phrase // Headline is the sentence of Intent.
 	Fields    []field
 	Purchase  *purchase
 	Division  *division
@@ -153,20 +155,6 @@ func (l *leaf) Amount(key any, n any) string {
 	return inUnits(fmt.Sprint(n), mint.Decimals)
 }
 
-// Goods returns what an intent delivers or makes: an item by its name, or an amount of a mint.
-func (l *leaf) Goods(x wire.StatementIntent) string {
-	if key, err := intent.ParseKey(x.Item); err == nil {
-		if x.Quantity == nil { // The row of a share has only the token that was sold.
-			return l.Symbol(&key)
-		}
-		return l.Money(key, *x.Quantity)
-	}
-	if _, name, found := strings.Cut(x.Item, "/"); found {
-		return name
-	}
-	return x.Item
-}
-
 // inUnits formats a number of base units as a decimal number of whole units.
 func inUnits(text string, decimals uint8) string {
 	n, ok := new(big.Int).SetString(text, 10)
@@ -218,9 +206,15 @@ func (s *Site) leaf(name string, fill func(ctx context.Context, r *http.Request,
 }
 
 func (s *Site) newLeaf() *leaf {
-	return &leaf{Name: s.Network.Name, Version: s.Version, Title: "Not here",
+	l := &leaf{Name: s.Network.Name, Version: s.Version, Title: "Not here",
 		network: &wire.Network{Mints: s.Network.Mints}, explorer: s.Explorer, catalogues: s.Catalogues(),
-		FeeBps: s.Network.FeeBps, EndingFees: s.runningNotices()}
+		FeeBps: s.Network.FeeBps}
+
+	if f, ok := s.Network.File.(*network.File); ok {
+		l.file, l.EndingFees = f, f.RunningNotices(s.Clock().Unix())
+	}
+
+	return l
 }
 
 // Problem answers with a page that names the problem and what to do.
@@ -290,6 +284,7 @@ func (s *Site) statementPage(ctx context.Context, r *http.Request, l *leaf) erro
 	l.Raw = fmt.Sprintf("/api/rounds/%d/wallets/%s", height, key)
 	l.Next = l.Statement.Next
 	l.Time = s.timeOf(ctx, height, l.Statement.Time)
+	l.Rows = s.rowsOf(ctx, l, key, happeningsOf(l.Statement))
 	return nil
 }
 
@@ -308,6 +303,7 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.Steps = progressLine(l.Intent, s.Window)
 	l.Live = l.Again
 	l.Mood, l.Why = l.explain(l.Intent)
+	l.Headline = s.headline(ctx, l, l.Intent)
 	l.Purchase = s.purchaseOf(ctx, l)
 	l.Division = s.pageDivision(l)
 	l.Grant = s.grantOf(l)

@@ -7,22 +7,10 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
 var testMint = intent.Key{1, 2, 3}
-
-func TestGoods(t *testing.T) {
-	l := &leaf{network: &wire.Network{Mints: []intent.Mint{{Mint: testMint, Symbol: "USDC", Decimals: 6}}}}
-	n := uint64(1_500_000)
-	for want, x := range map[string]wire.StatementIntent{"": {}, "sword": {Item: testMint.String() + "/sword"},
-		"1.5 USDC": {Item: testMint.String(), Quantity: &n}, "x": {Item: "x", Quantity: &n}} {
-		if got := l.Goods(x); got != want {
-			t.Errorf("Goods(%+v) = %q, want %q", x, got, want)
-		}
-	}
-}
 
 func TestAmountsInUnits(t *testing.T) {
 	for _, c := range []struct {
@@ -75,20 +63,6 @@ func TestPageBeforeItsScript(t *testing.T) {
 			if !strings.Contains(out.String(), text) {
 				t.Errorf("%+v: got a page without %s, want it there:\n%s", c, text, out.String())
 			}
-		}
-	}
-}
-
-// TestARequestOfEverything: it begins the closing of an entry, and its amount is no sum that a page
-// or a table could show.
-func TestARequestOfEverything(t *testing.T) {
-	l := &leaf{Wallet: &wire.Wallet{},
-		network: &wire.Network{Mints: []intent.Mint{{Mint: testMint, Symbol: "USDC", Decimals: 6}}}}
-	all, some := uint64(ledger.Everything), uint64(1_500_000)
-	for amount, want := range map[*uint64][2]string{&all: {"everything", "everything"}, &some: {"1.5 USDC", "1.5"}} {
-		x := wire.Happening{Event: "request", Mint: &testMint, Amount: amount}
-		if got := [2]string{l.Line(x).Sum, l.Asked(wire.Entry{Mint: testMint, Requested: *amount})}; got != want {
-			t.Errorf("%d: got %q, want %q", *amount, got, want)
 		}
 	}
 }

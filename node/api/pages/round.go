@@ -2,13 +2,13 @@ package pages
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"html/template"
 	"net/http"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/lifecycle"
 	"github.com/phantom-paradox/paradox/node/api/param"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -26,17 +26,9 @@ type flow struct {
 // listed is an intent in a list.
 type listed struct {
 	ID       intent.ID
-	Kind     string
-	From     intent.Key
-	To, Mint *intent.Key
-	What     string
-	// Shares says how much the further payees get, or is empty.
-	Shares string
-}
-
-// A listedShare is a share in the JSON of an intent.
-type listedShare struct {
-	Amount uint64 `json:",string"`
+	Sentence []phrase
+	// Mint is nil if the intent has none.
+	Mint *intent.Key
 }
 
 func (s *Site) roundPage(ctx context.Context, r *http.Request, l *leaf) error {
@@ -70,7 +62,7 @@ func (s *Site) roundPage(ctx context.Context, r *http.Request, l *leaf) error {
 
 	l.Next = batch.Next
 	for _, i := range batch.Intents {
-		l.Intents = append(l.Intents, l.list(i))
+		l.Intents = append(l.Intents, s.list(ctx, l, i.ID, i.Intent))
 	}
 
 	return nil
@@ -88,7 +80,7 @@ func (s *Site) markedIn(ctx context.Context, l *leaf, height uint64, text string
 		return nil
 	}
 
-	return new(l.list(wire.BatchIntent{ID: id, Intent: status.Intent}))
+	return new(s.list(ctx, l, id, status.Intent))
 }
 
 // flows returns a height's money in each mint, with its drawings where this node has the batch. The mint of the marked
@@ -135,49 +127,22 @@ func (s *Site) drawing(ctx context.Context, height uint64, mint intent.Key, styl
 	return template.HTML(svg) //nolint:gosec // The drawing escapes the names that it shows.
 }
 
-// list makes a line of an intent.
-func (l *leaf) list(i wire.BatchIntent) listed {
-	var f struct {
-		Kind         string
-		From         intent.Key
-		To, Mint     *intent.Key
-		Amount, Item string
-		Quantity     *uint64 `json:",string"`
-		Shares       []listedShare
+// list makes a line of an intent that the page's height has accepted.
+func (s *Site) list(ctx context.Context, l *leaf, id intent.ID, raw wire.IntentJSON) listed {
+	status := &wire.IntentStatus{ID: id, Intent: raw, State: wire.Accepted}
+
+	switch l.Round.Settlement.State {
+	case lifecycle.StageSettled:
+		status.State = wire.Settled
+	case lifecycle.StageDropped:
+		status.State = wire.Dropped
+	default:
 	}
 
-	if json.Unmarshal(i.Intent, &f) != nil {
-		return listed{ID: i.ID}
-	}
-
-	out := listed{ID: i.ID, Kind: f.Kind, From: f.From, To: f.To, Mint: f.Mint}
-	out.What = l.Goods(wire.StatementIntent{Item: f.Item, Quantity: f.Quantity})
-
-	if f.Mint != nil && f.Amount != "" {
-		if out.What != "" {
-			out.What += " for "
-		}
-
-		out.What += l.Amount(f.Mint, f.Amount) + " " + l.Symbol(f.Mint)
-		out.Shares = l.sharesText(f.Kind, *f.Mint, f.Shares)
+	out := listed{ID: id, Sentence: s.headline(ctx, l, status)}
+	if i := s.intentOf(ctx, &id); i != nil {
+		out.Mint = i.Mint
 	}
 
 	return out
-}
-
-// sharesText says how the shares of a payment or an ask relate to its amount. It is empty if there are none.
-func (l *leaf) sharesText(kind string, mint intent.Key, shares []listedShare) string {
-	var sum uint64
-	for _, s := range shares {
-		sum += s.Amount
-	}
-
-	switch {
-	case sum == 0:
-		return ""
-	case kind == string(intent.Pay):
-		return "plus " + l.Money(mint, sum) + " in " + countOf(len(shares), "share")
-	}
-
-	return "including " + l.Money(mint, sum) + " in " + countOf(len(shares), "share")
 }

@@ -1,9 +1,6 @@
 package pages
 
-import (
-	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/wire"
-)
+import "github.com/phantom-paradox/paradox/intent"
 
 // Who gets what of a payment or a sale with shares.
 
@@ -97,18 +94,4 @@ func isIssuer(wallet intent.Key, item string) bool {
 	issuer, _, isItem := intent.ItemIssuer(item)
 
 	return isItem && issuer == wallet
-}
-
-// rowName returns what a row of a history or a statement is called: the kind of its intent, unless it is a share.
-func rowName(wallet intent.Key, kind any, leg, item string) string {
-	switch name := plain(kind); {
-	case leg != wire.ShareLeg:
-		return name
-	case name == string(intent.Pay):
-		return "share of a payment"
-	case isIssuer(wallet, item):
-		return "royalty"
-	}
-
-	return "share of a sale"
 }

@@ -24,7 +24,6 @@ import (
 	"github.com/phantom-paradox/paradox/internal/catalogue"
 	"github.com/phantom-paradox/paradox/node/api/problem"
 	"github.com/phantom-paradox/paradox/node/api/reference"
-	"github.com/phantom-paradox/paradox/node/committee/rulechange"
 	"github.com/phantom-paradox/paradox/node/market/listings"
 	"github.com/phantom-paradox/paradox/node/market/sales"
 	"github.com/phantom-paradox/paradox/wire"
@@ -77,6 +76,8 @@ type Config struct {
 	Sales *sales.Index
 	// Royalty returns an item's royalty in hundredths of a percent, for lists of offers. It may be nil.
 	Royalty func(item string) (uint16, error)
+	// ItemsNamed returns the items of any issuer that have a name, for the search. It may be nil.
+	ItemsNamed func(name string) ([]string, error)
 	// Catalogues returns the catalogues that the node shows now.
 	Catalogues func() *catalogue.Set
 }
@@ -89,25 +90,37 @@ type Site struct {
 
 	// settlements has the times at which heights have settled, in unix seconds.
 	settlements *lru.Cache[uint64, int64]
+
+	wording wording
+	intents *lru.Cache[intent.ID, *intent.Intent]
+	// links has the results of [Site.earlierOf] that took a search.
+	links *lru.Cache[intent.ID, *intent.Intent]
 }
 
 // New parses the templates and reads the assets.
 func New(c Config) (*Site, error) {
 	funcs := template.FuncMap{"when": when, "plain": plain, "seconds": seconds, "ends": short, "count": countOf,
-		"abridged": abridged, "prose": prose, "sentence": sentence, "amended": rulechange.Summary,
+		"abridged": abridged, "prose": prose, "sentence": sentence, "explain": explainTerms,
 		"unbroken": unbroken, "percent": percentOf, "hasPrefix": strings.HasPrefix, "minute": minuteOf,
-		"number": numberOf, "rate": rateOf, "rowName": rowName}
+		"number": numberOf, "rate": rateOf, "per": perPeriod}
 	templates, err := template.New("index.html").Funcs(funcs).ParseFS(c.Files, "web/*.html")
 	if err != nil {
 		return nil, err
 	}
 
-	settlements, err := lru.New[uint64, int64](keptSettlements)
-	if err != nil {
+	s := &Site{Config: c, templates: templates, assets: map[string]asset{}}
+
+	var errs [4]error
+
+	s.settlements, errs[0] = lru.New[uint64, int64](keptSettlements)
+	s.intents, errs[1] = lru.New[intent.ID, *intent.Intent](keptIntents)
+	s.links, errs[2] = lru.New[intent.ID, *intent.Intent](keptIntents)
+	s.wording, errs[3] = readWording(c.Files)
+
+	if err := cmp.Or(errs[:]...); err != nil {
 		return nil, err
 	}
 
-	s := &Site{Config: c, templates: templates, assets: map[string]asset{}, settlements: settlements}
 	kinds := map[string]string{".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8",
 		".svg": "image/svg+xml"}
 	return s, fs.WalkDir(c.Files, "web", func(name string, d fs.DirEntry, err error) error {
@@ -172,7 +185,7 @@ const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 const pageTime = 3 * time.Second
 
 // numberOf returns a number with commas between its thousands.
-func numberOf(n uint64) string { return inUnits(fmt.Sprint(n), 0) }
+func numberOf(n any) string { return inUnits(fmt.Sprint(n), 0) }
 
 // countOf returns a number with its noun, in the plural unless n is 1.
 func countOf(n any, singular string) string {

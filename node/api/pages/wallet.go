@@ -39,20 +39,19 @@ func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
 	}
 	l.Title, l.Raw = "Wallet "+short(key), "/api/wallets/"+key.String()
 	l.Unsettled, l.Next = history.Unsettled, history.Next
-	l.History = counted.Sorted(history.History, func(x *wire.Happening) uint64 { return cmp.Or(x.Height, x.Due) })
-	l.Voided = history.Voided
+	settled := counted.Sorted(history.History, func(x *wire.Happening) uint64 { return cmp.Or(x.Height, x.Due) })
 	l.Notice = history.Notice
 	l.Behind = history.Behind
 	l.Live = true
 
-	for _, list := range [][]wire.Happening{l.History, l.Unsettled} {
+	for _, list := range [][]wire.Happening{settled, l.Unsettled} {
 		for i := range list {
 			list[i].Time = s.timeOf(ctx, list[i].Height, list[i].Time)
 		}
 	}
 
 	if len(l.Wallet.Entries) == 0 {
-		if known := l.knownKeyOf(key); known != nil && len(l.History)+len(l.Unsettled) == 0 {
+		if known := l.knownKeyOf(key); known != nil && len(settled)+len(l.Unsettled) == 0 {
 			l.Known, l.Title, l.Live = known, known.Title, false
 			return nil
 		}
@@ -62,7 +61,13 @@ func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
 		}
 	}
 
-	return s.foldOffers(ctx, l)
+	if err := s.foldOffers(ctx, l); err != nil {
+		return err
+	}
+
+	l.Rows = s.rowsOf(ctx, l, key, slices.Concat(l.Unsettled, history.Voided, settled))
+
+	return nil
 }
 
 // signsFor returns the wallets that have opened the newest sessions for a key.
@@ -116,7 +121,7 @@ func (l *leaf) NextPage() string {
 	}
 	q := l.filterQuery()
 	q.Set("after", l.Next)
-	return "?" + q.Encode()
+	return "?" + q.Encode() + "#history"
 }
 
 // CSV returns the address of the history as a table for spreadsheets.
@@ -127,8 +132,10 @@ func (l *leaf) CSV() string {
 	return l.Raw + "/history?" + q.Encode()
 }
 
-// Used returns what a session has spent, confirmed payments included.
-func (l *leaf) Used(s wire.Session) string { return l.Amount(s.Mint, cmp.Or(s.ConfirmedUsed, &s.Used)) }
+// Left returns what a session can still spend, after its confirmed payments. A lowered limit can be overspent.
+func (l *leaf) Left(s wire.Session) string {
+	return l.Money(s.Mint, s.MaxVolume-min(s.MaxVolume, *cmp.Or(s.ConfirmedUsed, &s.Used)))
+}
 
 // ReceiveOnly reports whether an entry can only be paid.
 func (l *leaf) ReceiveOnly(e wire.Entry) bool { return e.Requested == ledger.ReceiveOnly }
@@ -139,39 +146,4 @@ func (l *leaf) Asked(e wire.Entry) string {
 		return "everything"
 	}
 	return l.Amount(e.Mint, e.Requested)
-}
-
-// A historyLine is a line of a wallet's history, with its amounts in the mint's own unit.
-type historyLine struct {
-	wire.Happening
-	Wallet     intent.Key
-	Sum, After string
-	Goods      string
-	PaidFee    string // PaidFee is what the wallet pays on top of Sum, or empty.
-}
-
-// Line returns a line of the wallet's history.
-func (l *leaf) Line(x wire.Happening) historyLine {
-	out := historyLine{Happening: x, Wallet: l.Wallet.Wallet,
-		Goods: l.Goods(wire.StatementIntent{Item: x.Item, Quantity: x.Quantity})}
-	if x.Mint == nil {
-		return out
-	}
-	switch {
-	case x.RequestsEverything():
-		out.Sum = "everything"
-	case x.RequestsReceiveOnly():
-		out.Sum = "receive-only"
-
-	case x.Amount != nil:
-		sign := map[string]string{wire.Inward: "+", wire.Outward: "−"}[x.Direction]
-		out.Sum = sign + l.Amount(x.Mint, x.Amount) + " " + l.Symbol(x.Mint)
-	}
-	if x.Fee != nil {
-		out.PaidFee = l.Amount(x.Mint, x.Fee)
-	}
-	if x.Balance != nil {
-		out.After = l.Amount(x.Mint, x.Balance)
-	}
-	return out
 }

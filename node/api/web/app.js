@@ -74,7 +74,7 @@ import { shareStream } from "./stream.js";
   }
 
   // On a phone the style sheet writes what is counted behind the number.
-  const counted = (n) => make("td", n === 1 ? "num one" : "num", n);
+  const counted = (n) => make("td", n === 1 ? "num one" : "num", units(n));
 
   function row(r, fresh) {
     const s = r.settlement;
@@ -160,8 +160,9 @@ import { shareStream } from "./stream.js";
     const sorted = [...known].sort((a, b) => a - b);
     const middle = format(sorted[Math.floor(sorted.length / 2)]);
     const range = "from " + format(sorted[0]) + " to " + format(sorted.at(-1));
+    const label = known.length > 1 ? `The line shows the last ${values.length} heights, ${range}.` : "in one height";
     return keyed(key, make("div", "tile", make("h3", "", title), make("p", "big", middle),
-      line(values, title + " over the last " + values.length + " heights: " + range), make("p", "more", range)));
+      line(values, title + " over the last " + values.length + " heights: " + range), make("p", "more", label)));
   }
 
   function rateChart(heights) {
@@ -170,9 +171,9 @@ import { shareStream } from "./stream.js";
     const title = "Intents a second";
     const until = make("span", "", ago(rates.until));
     until.dataset.time = Number(rates.until);
-    const mean = make("p", "big", rates.mean < 10 ? Number(rates.mean.toPrecision(2)) : Math.round(rates.mean));
-    const period = "the mean of the last " + several(heights.length, "height");
-    const more = make("p", "more", period + ", until ", until);
+    const mean = make("p", "big", rates.mean < 10 ? Number(rates.mean.toPrecision(2)) : units(Math.round(rates.mean)));
+    const period = "The line shows the last " + several(heights.length, "height");
+    const more = make("p", "more", period + ", until ", until, ".");
     return keyed("rate", make("div", "tile", make("h3", "", title), mean, line(rates.series, title), more));
   }
 

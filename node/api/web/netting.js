@@ -17,7 +17,10 @@ const narrow = matchMedia("(max-width: 640px)");
 /** The newest heights with payments, the newest first. @type {Subject[]} */
 let newest = [];
 
-/** The heights on offer. They stand still while one is chosen. @type {Subject[]} */
+/**
+ * The heights on offer. They stand still while one is chosen, and under the pointer or the keyboard's focus.
+ * @type {Subject[]}
+ */
 let subjects = [];
 
 /** The network's mints by their keys. @type {Map<string, import("./figures.js").Mint>} */
@@ -57,7 +60,7 @@ function drawChoices(id, choices) {
  * @param {Netted} shown is the mint of the picture.
  */
 function drawFigures({ height, payments, netted }, shown) {
-  const summary = `Height ${height} has ${several(payments, "payment")} in ${several(netted.length, "mint")}.`;
+  const summary = `Height ${height} has ${several(payments, "payment")} in ${several(netted.length, "token")}.`;
   at("netting-summary").textContent = summary;
   drawChoices("netting-mints", netted.map((one) => ({
     text: `saved ${savedText(one, mints.get(one.mint))}`,
@@ -81,7 +84,7 @@ function drawPicture(subject) {
   wanted = src;
   loading = true;
 
-  const alt = plain(`${mints.get(shown.mint)?.symbol ?? "One mint"} in height ${height}: what was owed, and what moved`);
+  const alt = plain(`${mints.get(shown.mint)?.symbol ?? "One token"} in height ${height}: what was owed, and what moved`);
   const image = Object.assign(new Image(), { src, alt });
   image.onload = () => {
     loading = false;
@@ -99,7 +102,7 @@ function drawPicture(subject) {
 }
 
 function draw() {
-  const subject = subjects.find(({ height }) => height === chosen.height) ?? subjects[0];
+  const subject = subjects.find(({ height }) => height === chosen.height) ?? newest[0];
   if (subject === undefined) return;
   drawPicture(subject);
 
@@ -124,7 +127,8 @@ export function showNetting(rounds, known) {
     .flatMap(({ header, outcome: { payments = 0, netted } }) =>
       (netted?.length ? [{ height: Number(header.height), payments, netted }] : []))
     .slice(0, offered);
-  if (chosen.height === undefined) subjects = newest;
+  const isInUse = at("netting-heights").matches(":hover, :has(:focus-visible)");
+  if (chosen.height === undefined && !isInUse) subjects = newest;
   draw();
 }
 

@@ -1,7 +1,8 @@
 // The page that checks receipts and exported batches, as `paradox receipt verify` does: in this browser, by the network file alone.
 import { at, make, plain, sentence, withCode } from "./dom.js";
+import { units } from "./figures.js";
 import { maxProofBytes, networkHash, parseNetworkFile, proofSteps } from "./paradox.js";
-import { payeesButton, payeesSection } from "./receiptpayees.js";
+import { payeesSection, purchaseSection } from "./receiptpayees.js";
 import { dateOf } from "./time.js";
 
 // How long the check works before the page may draw and hear a click, in milliseconds.
@@ -43,6 +44,8 @@ function explain(error) {
 
   // The detail of a field's fault continues a sentence that begins with the field.
   const textOf = (/** @type {any} */ e) => {
+    if (e.context?.code === "bad_signature") return "it has been altered: the wallet's signature does not match the intent";
+
     const text = `${e.context?.detail ?? e.message}`.replace(/ \(Paradox error \d+\)$/, "");
     return e.context?.field ? `the field “${e.context.field}” ${text}` : text;
   };
@@ -83,14 +86,16 @@ function payment({ intent: text = "", network: hash, payees }) {
   const division = payees ? [payeesSection(network, payees, lines.item)] : [];
   if (!["pay", "buy"].includes(lines.kind)) return division;
 
-  const inUnits = (/** @type {string | undefined} */ line) => line?.replace(/^\d+ \((.*)\)$/, "$1");
+  const inUnits = (/** @type {string | undefined} */ line) =>
+    line?.replace(/^\d+ \((\d+)(.*)\)$/, (_, whole, rest) => units(whole) + rest);
+  const isOwnPurchase = lines.kind === "buy" && hash === own;
   const section = table("The payment", [
-    ["Payer", lines.from], ["Payee", lines.to ?? `the seller of the offer ${lines.ask}`],
+    ["Payer", lines.from], ["Payee", isOwnPurchase ? undefined : lines.to ?? `the seller of the offer ${lines.ask}`],
     [payees ? "Payee's part" : "Amount", inUnits(lines.amount)],
     ["Fee", inUnits(lines.fee)], ["Memo", lines.memo], ["Session key", lines.signer],
   ]);
-  if (lines.kind === "buy" && hash === own) section.append(payeesButton(network, lines.ask));
-  return [Object.assign(section, { id: "payment" }), ...division];
+  section.id = "payment";
+  return [section, ...(isOwnPurchase ? [purchaseSection(network, lines.ask)] : division)];
 }
 
 function showReport(name, report) {

@@ -33,41 +33,49 @@ export function payeesSection(file, payees, item) {
 }
 
 /**
- * Fetches an offer from the page's node, and returns the section with its payees. The client checks the offer's
- * signature and that it has this id, so the node cannot name other payees.
+ * Returns an offer from the page's node. The client checks the offer's signature and that it has this id, so the node
+ * cannot name another seller or other goods.
  * @param {NetworkFile} file
  * @param {string} id
  */
-async function readPayees(file, id) {
+async function readOffer(file, id) {
   const client = createParadoxClient({ nodes: [new URL(".", location.href).href], network: file });
   const { intent: ask, successor } = await client.status(id, { signal: AbortSignal.timeout(timeout) });
   if (ask?.kind !== "ask" || successor !== undefined) throw new Error("the node does not have the offer");
-
-  const parts = [{ to: ask.from, amount: proceedsOf(ask) }, ...(ask.shares ?? [])];
-  return payeesSection(file, parts.map((part) => ({ ...part, mint: ask.mint })), ask.item);
+  return ask;
 }
 
 /**
- * Returns a button that shows the payees of a purchase below the section that holds the button. Only the offer names
- * them. Asking for it tells the node which receipt is being checked, so that is left to the person.
+ * Returns what an offer sells. The issuer of an item chooses its name, so the name alone proves nothing.
+ * @param {NetworkFile} file
+ * @param {import("./paradox.js").AskIntent} ask
+ */
+function describeGoods(file, { item, quantity }) {
+  const token = file.mints.find(({ mint }) => mint === item);
+  if (token && quantity !== undefined) return `${units(quantity, token.decimals)} ${token.symbol}`;
+
+  const [issuer, name] = item.split("/");
+  return /^1{32}$/.test(issuer) ? `the Solana token ${name}` : `“${name}”, issued by ${issuer}`;
+}
+
+/**
+ * Returns a section that will show the seller, the goods and the payees of a purchase. Only its offer names them.
  * @param {NetworkFile} file
  * @param {string} id is that of the offer.
  */
-export function payeesButton(file, id) {
-  const button = make("button", "", "Show who was paid");
-  const note = make("span", "", "This asks the node for the offer, which names the seller and any other payees.");
-  const row = make("p", "filter ask-node", button, note);
+export function purchaseSection(file, id) {
+  const note = make("p", "more", "Asking this node for the offer…");
+  const section = Object.assign(make("section", "", make("h2", "", "What was bought"), note), { id: "purchase" });
 
-  button.onclick = async () => {
-    button.toggleAttribute("disabled", true);
-    try {
-      const section = await readPayees(file, id);
-      row.parentElement?.after(section);
-      row.remove();
-    } catch {
-      note.textContent = "This node did not send a valid offer. Try again, or use a node that keeps older sales.";
-      button.toggleAttribute("disabled", false);
-    }
-  };
-  return row;
+  readOffer(file, id).then((ask) => {
+    const facts = [["Seller", ask.from], ["Goods", describeGoods(file, ask)]];
+    note.before(make("dl", "", ...facts.flatMap(([term, value]) => [make("dt", "", term), make("dd", "", value)])));
+    note.textContent = "This browser has checked the seller's signature, and that the receipt names this very offer.";
+
+    const parts = [{ to: ask.from, amount: proceedsOf(ask) }, ...(ask.shares ?? [])];
+    if (ask.shares) section.after(payeesSection(file, parts.map((part) => ({ ...part, mint: ask.mint })), ask.item));
+  }, () => {
+    note.textContent = "This node did not send a valid offer. Try again, or use a node that keeps older sales.";
+  });
+  return section;
 }

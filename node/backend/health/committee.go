@@ -80,5 +80,5 @@ func marginText(r *liveness.Report) string {
 		return "one more failure can stop the network"
 	}
 
-	return plural.Count(r.Margin, "more member") + " can fail"
+	return "the network keeps running without " + plural.Count(r.Margin, "more member")
 }

@@ -20,7 +20,7 @@ func TestAnAbsenceDegradesWithoutAMarginOrAfterADay(t *testing.T) {
 		text   string
 	}{
 		{liveness.Report{Quorum: true}, wire.Healthy, "no member is absent"},
-		{liveness.Report{Quorum: true, Margin: 1, Absent: absent(23 * time.Hour)}, wire.Healthy, "1 more member can fail"},
+		{liveness.Report{Quorum: true, Margin: 1, Absent: absent(23 * time.Hour)}, wire.Healthy, "without 1 more member"},
 		{liveness.Report{Quorum: true, Margin: 1, Absent: absent(24 * time.Hour)}, wire.Degraded, "network remove"},
 		{liveness.Report{Quorum: true, Absent: absent(time.Minute)}, wire.Degraded, "dave has been absent since 1970-01-01"},
 		{liveness.Report{Quorum: true, Unlinked: []string{"dave"}}, wire.Healthy, "no link to dave; one more failure"},
