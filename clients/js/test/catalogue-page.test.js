@@ -71,7 +71,8 @@ async function buyBesideACopy ({ buyer }) {
   await buyer.press('Show');
   await buyer.sees('#kinds li:only-child', '2 offers from 6 TUSD');
   await buyer.follow('Dragon Sword');
-  await buyer.sees('#asks li', terms);
+  await buyer.sees('section:has(#asks) > .terms', terms);
+  assert.deepEqual(await buyer.texts('#asks :is(.terms, .origin)'), [], 'what the rows of a kind repeat');
   assert.deepEqual(await buyer.texts('#asks .num b'), ['6 TUSD', '6.6 TUSD']);
   await buyer.fits('kind');
   await buyer.follow('Dragon Sword');
@@ -107,7 +108,7 @@ async function searchInTheWallet ({ buyer, seller }) {
 
 async function offerForLong ({ net, client, seller }) {
   await seller.sees('#open-offers summary', /^7 open offers$/);
-  assert.deepEqual(await seller.texts('#intents button'), [], 'the offers outside the folded line');
+  assert.deepEqual(await seller.texts('#intents button:not(.copy)'), [], 'the offers outside the folded line');
 
   const item = `${seller.signer.address}/cup-frost-1`;
   await seller.page.selectOption('#sell [name=item]', item);
@@ -304,7 +305,6 @@ async function seeWhoGetsWhat (stage) {
   const [offer] = await client.asks({ item });
   const bought = await client.buy({ signer: studio.signer, ask: offer.id, mint: 'TUSD', amount: '10' });
   await checkReceipt(stage, bought.id);
-  await buyer.page.getByRole('button', { name: 'Show who was paid' }).click();
   await buyer.sees('#payees', new RegExp(`Seller ${buyer.signer.address}9.3 TUSD`));
   await buyer.sees('#payees', new RegExp(`Royalty to the issuer ${studio.signer.address}0.5 TUSD`));
   await buyer.sees('#payees', new RegExp(`Share to ${rival.signer.address}0.2 TUSD`));
@@ -320,8 +320,8 @@ async function seeWhoGetsWhat (stage) {
   const pages = {
     takings: [`/catalogue/${studio.signer.address}`, '#takings', /Royalties earned0.85 TUSD/],
     division: [`/intent/${bought.id}`, '#division', /Together 10 TUSD/],
-    split: [`/round/${height}`, '#intents', 'plus 0.2 TUSD in 1 share'],
-    royalties: [`/wallet/${studio.signer.address}`, '#history', 'royalty: cup-moon-9'],
+    split: [`/round/${height}`, '#intents', /paid 10 TUSD to \S+ and 1 other/],
+    royalties: [`/wallet/${studio.signer.address}`, '#history', /as a royalty on a sale of .*cup-moon-9/],
   };
   for (const [name, [path, selector, text]] of Object.entries(pages)) {
     await buyer.go(path);

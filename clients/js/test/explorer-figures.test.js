@@ -155,7 +155,7 @@ browserTest('the front page has every mint of a height, and draws the one that n
   const { heights, own } = await settleAndCompare(payments);
 
   const { sees, isReadable } = await world.open(node);
-  await sees('#netting-summary', '3 payments in 2 mints');
+  await sees('#netting-summary', '3 payments in 2 tokens');
   await sees('#netting-mints [aria-pressed=true]', /^saved 180 of 19\d GEM/);
   await Promise.all([isReadable('front-mints'), heights.isReadable('heights'), own.isReadable('height')]);
 });
@@ -198,7 +198,7 @@ browserTest('a payment is marked in its own mint, also beyond the first page of 
 
   const { page, sees, isReadable } = await world.open(`${node}/intent/${id}`);
   await page.click('dd a[href*="/round/"]');
-  await sees('#marked', new RegExp(`${cat.address.slice(0, 6)}.*${ann.address.slice(0, 6)}.*1 GEM`));
+  await sees('#marked', new RegExp(`${cat.address.slice(0, 6)}.* paid 1 GEM to ${ann.address.slice(0, 6)}`));
   assert.match(await page.locator('figcaption').first().innerText(), /^GEM/);
   assert.deepEqual(await page.$$eval('figure', (all) => all.map((f) => f.querySelectorAll('.narrow [data-marked]').length)), [1, 0]);
   await isReadable('marked');
@@ -265,7 +265,7 @@ browserTest('a standing session shows its terms, and its payments name its key',
   const day = (/** @type {number} */ time) => dateOf(time).split(',')[0];
   const [payee, end] = [`can pay only ${ben.address.slice(0, 6)}`, day(created + 90 * 86_400)];
   const { page, sees, isReadable } = await world.open(`${node}/wallet/${dan.address}`);
-  await sees('#sessions', new RegExp(`2\\.002 of 10[.\\d]* TUSD each month${payee}.*; renews \\d.*; until ${end}`));
+  await sees('#sessions', new RegExp(`[78][.\\d]* TUSD left of 10[.\\d]* TUSD a month${payee}.*; renews \\d.*; until ${end}`));
   await sees('#history .signer', `signed by the session key ${agent.address.slice(0, 6)}`);
   await isReadable('standing-wallet');
 
@@ -274,8 +274,93 @@ browserTest('a standing session shows its terms, and its payments name its key',
   assert.doesNotMatch(await page.innerText('main'), /mistyped/);
 
   await page.goto(`${node}/intent/${session.id}`);
-  await sees('#grant', new RegExp(`${payee}[^]*TUSD each month[^]*counted from ${day(created)}[^]*${end}`));
+  await sees('#grant', new RegExp(`${payee}[^]*TUSD a month[^]*counted from ${day(created)}[^]*${end}`));
   await isReadable('standing-intent');
+});
+
+browserTest('the receipt of a purchase has its seller and its goods, and the height counts it once', async () => {
+  const [ann, ben] = wallets;
+  await sell(ben, ann, 7n, 1_000_000n);
+  await pay(ann, ben, 'GEM', 2n);
+  const height = await settle();
+
+  const { page, sees } = await world.open(`${node}/round/${height}`);
+  await sees('.tiles', 'including 2 payments');
+  const counts = await page.locator('.narrow text', { hasText: /^\d+ payment/ }).allTextContents();
+  assert.deepEqual(counts, ['1 payment between 2 wallets, plus fees', '1 payment and the goods of 1 sale']);
+
+  await page.locator('#intents li', { hasText: /bought 7 GEM from \S+ for 1 TUSD/ }).getByText('details').click();
+  const receipt = await api(await page.locator('#receipt').evaluate((a) => a.pathname));
+  const checker = await openChecker();
+  await checker.check('purchase.json', Buffer.from(JSON.stringify(receipt)));
+  await checker.sees('#purchase', `Seller${ben.address}Goods7 GEM`);
+  await checker.isReadable('receipt-purchase');
+
+  const altered = JSON.stringify(receipt).replace('"amount":"1000000"', '"amount":"2000000"');
+  assert.match(await (await checker.check('altered.json', Buffer.from(altered))).innerText(), /It has been altered/);
+});
+
+browserTest('a history and Activity have a sentence for each row, and a history has one balance for each height', async () => {
+  const [ann] = wallets;
+  const { file, signer: eve } = await world.net.fundedWallet('eve', 100);
+  const wallet = await world.open(`${node}/wallet`);
+  await addWallet(wallet.page, file);
+  await wallet.page.reload();
+  await wallet.page.getByRole('button', { name: 'Ghost' }).click();
+  await wallet.sees('#intents li', 'Deposited 100 TUSD');
+
+  const link = new URLSearchParams({ amount: '5', memo: 'order 9', label: 'News” (official', 'spl-token': mintOf('TUSD').mint });
+  await wallet.page.goto(`${node}/wallet#pay:${ann.address}?${`${link}`.replaceAll('+', '%20')}`);
+  await wallet.page.waitForSelector('body[data-checkout=open]');
+  await wallet.page.click('#checkout-pay');
+  const { id } = await poll(async () => (await api(`/api/wallets/${eve.address}/history`)).unsettled?.find((x) => x.confirmed));
+  await pay(ann, eve, 'TUSD', 3_000_000n, { memo: `refund ${'a'.repeat(52)}` });
+  const height = await settle();
+
+  await pay(ann, eve, 'TUSD', 1_000_000n, { memo: `refund ${id.slice('bafkrei'.length)}` });
+  for (const maxVolume of [10_000_000n, 12_000_000n]) {
+    const budget = { signer: eve, key: keyOf(11).address, mint: 'TUSD', maxVolume, period: 'day', payees: 'anyone', actions: ['pay'] };
+    await world.client.waitFor(await world.client.setBudget(budget), 'confirmed', until());
+    await settle();
+  }
+
+  const short = (/** @type {string} */ key) => `${key.slice(0, 6)}…${key.slice(-4)}`;
+  const [shop, key] = [short(ann.address), short(keyOf(11).address)];
+  const { page, sees, isReadable } = await world.open(`${node}/wallet/${eve.address}`);
+  assert.deepEqual((await page.locator('#history .sentence').allInnerTexts()).sort(), [
+    'Deposited 100 TUSD', `Gave ${key} a budget of 10 TUSD a day`, 'Opened a balance in TUSD', `Paid 5 TUSD to ${shop}`,
+    `Raised the budget of ${key} to 12 TUSD a day`, `Received 3 TUSD from ${shop}`, `Received a refund of 1 TUSD from ${shop}`,
+  ]);
+  const balances = await page.locator('#history .balance', { hasText: new RegExp(`height ${height}$`) }).allInnerTexts();
+  assert.deepEqual(balances, [`97.995 TUSD after height ${height}`]);
+  await isReadable('history');
+
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await page.locator('#history tr', { hasText: 'Paid 5' }).getByRole('button', { name: 'Copy the address' }).click();
+  await page.waitForFunction((want) => navigator.clipboard.readText().then((got) => got === want), ann.address);
+
+  await page.goto(`${node}/intent/${id}`);
+  await sees('#headline', `${short(eve.address)} paid 5 TUSD to ${shop}.`);
+  await isReadable('intent');
+
+  await wallet.page.goto(`${node}/wallet`);
+  await wallet.sees('#intents li', `Paid 5 TUSD to “News official” (${shop})`);
+  await wallet.sees('#intents li', 'Received a refund of 1 TUSD from “News official”');
+  await wallet.isReadable('activity');
+});
+
+browserTest('the front page explains netting and the fee at once, and its heights stand still under the pointer', async () => {
+  const { page, sees, isReadable } = await world.open(node);
+  await sees('#intro', /That is called netting[^]*fee is 0\.1 % of each payment\. Of that fee, 50 % goes to the members/);
+  const { y, height: size } = await page.locator('#example').boundingBox();
+  assert.ok(y + size <= page.viewportSize().height, `got a picture that ends at ${y + size}, want it on the first screen`);
+
+  await page.locator('#netting-heights button').nth(1).hover();
+  const before = await page.locator('#netting-heights button').allInnerTexts();
+  await pay(wallets[0], wallets[1], 'TUSD', 1000n);
+  await sees('#netting-summary', `Height ${await settle()} has`);
+  assert.deepEqual(await page.locator('#netting-heights button').allInnerTexts(), before);
+  await isReadable('front');
 });
 
 browserTest('a search says what a number or an address is', async () => {
@@ -294,6 +379,17 @@ browserTest('a search says what a number or an address is', async () => {
     await sees('#known', what);
   }
 
+  const item = `/item/${wallets[0].address}/marker0`;
+  const pages = { [`Height ${height}`]: `/round/${height}`, member1: '/members', gem: `/wallet/${mintOf('GEM').mint}`, marker0: item };
+  for (const [text, path] of Object.entries({ ...pages, [`https://other.example/prefix${item}`]: item })) {
+    await search(text);
+    assert.equal(page.url(), node + path, text);
+  }
+
+  await world.client.waitFor(await world.client.issue({ signer: wallets[1], item: 'marker0' }), 'settled', until());
+  await search('marker0');
+  assert.equal(await page.locator('#found li', { hasText: 'issued by' }).count(), 2, 'the items that share a name');
+
   await search('bafkreiabc');
   assert.match(await page.innerText('#problem'), /^“bafkreiabc”/);
 });
@@ -304,6 +400,7 @@ browserTest('an ask for tokens names them, and a phone breaks no short address',
 
   const { page, sees } = await world.open(`${node}/intent/${id}`);
   await sees('#signed', /item\s*GEM \(\w+\)\s*quantity\s*48 GEM/);
+  await sees('#headline', /^\S+ offered 48 GEM for 1 TUSD\.$/);
   await sees('dd:has(#receipt) a[href$="/network.json"]', 'the network file');
 
   await page.setViewportSize({ width: 320, height: 664 });
@@ -329,10 +426,18 @@ browserTest('the front page and Members say when the old rate of a raised fee en
   const { time } = await poll(async () => (await api('/api/network').catch(() => ({}))).amendments?.at(-1));
   const end = dateOf(time + 48 * 3600);
   for (const { sees, isReadable } of [front, members]) {
-    await sees('#fee-notice', new RegExp(`risen to 0\\.25 %\\s+The old rate of 0\\.1 % ends at ${end}`));
+    await sees('#fee-notice', new RegExp(`is now 0\\.25 %\\s+The lower old rate of 0\\.1 % ends on ${end}`));
     await isReadable('fee-notice');
   }
-  await members.sees('#amendments', 'fee_bps 25; notice 2 days');
+  const raised = 'Raised the fee from 0.1 % to 0.25 %. The old rate is valid for 2 days after the adoption.';
+  await members.sees('#amendments', raised);
+  await members.page.click('#amendments a');
+  await members.sees('#adopted', raised);
+  await members.sees('#intents', 'This height has no intents.');
+
+  await world.net.paradox('testnet', 'amend', '--home', world.net.home, '--fee-bps', '15');
+  await front.sees('#fee-notice', new RegExp(`^\\s*The fee is now 0\\.15 %\\s+The lower old rate of 0\\.1 % ends on ${end}`));
+  await front.sees('#fee', '0.15 % of each payment');
 });
 
 /** Ends the node, and waits until the testnet has started it again. */

@@ -116,12 +116,12 @@ describe('a refund', () => {
     await fits(payer, 'refunded-checkout');
     await payee.click('#tab-request');
     await sees(payee, '#requests', 'Refunded: 20 TUSD');
-    await sees(payee, '#intents li', /Paid 15 TUSD.*Refund of “order 1”/);
+    await sees(payee, '#intents li', /Refunded 15 TUSD.*Refund of “order 1”/);
 
     await payer.click('#checkout-leave');
     await payer.click('#tab-request');
     await sees(payer, '#received li', /15 TUSD.*Refund of “order 1”/);
-    await sees(payer, '#intents li', /Received 5 TUSD.*Refund of “order 1”/);
+    await sees(payer, '#intents li', /Received a refund of 5 TUSD.*Refund of “order 1”/);
     assert.equal(await payer.locator('#received button').count(), 0, 'buttons that refund');
     await fits(payer, 'refund-received');
   });

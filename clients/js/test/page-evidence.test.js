@@ -385,7 +385,7 @@ describe('a session', () => {
     await press(page, 'Open the session');
     await sees(page, '#keys li', /has spent.*ends on/);
 
-    const { intent } = await client.status(await page.locator('#intents li', { hasText: 'Session of 2' }).getAttribute('data-id'));
+    const { intent } = await client.status(await page.locator('#intents li', { hasText: 'a budget of 2' }).getAttribute('data-id'));
     assert.equal(intent.expires - intent.created, 3600n);
   });
 

@@ -104,7 +104,7 @@ test("a stranger's split pays no request that it shorts, and shows no more than 
 
   await page.click('#checkout-leave');
   await sees(page, '#intents li', /Received 10 TUSD from.*order 3/);
-  await sees(page, '#intents li', 'Received 10 TUSD as your share of a payment');
+  await sees(page, '#intents li', 'Received 10 TUSD as a share of a payment');
   assert.doesNotMatch(await page.innerText('#intents'), /30 TUSD|11 TUSD/);
 
   const payer = await stage.open(t, ann);
@@ -156,12 +156,12 @@ test('a player resells at a new price, which keeps the royalty and a commission'
 
   const buy = async () => {
     await press(buyer.locator('#deal'), 'Buy for 20 TUSD');
-    await sees(buyer, '#intents li', /Buy sword.*It is settled/);
+    await sees(buyer, '#intents li', /Bought sword.*It is settled/);
   };
   assert.deepEqual(await changesBy(buy), [18_600_000n, -20_020_000n, 400_000n, 1_000_000n]);
 
   const { page } = await receivedRow(t, studio, '1 TUSDas your royalty on a sale of sword');
-  await sees(page, '#intents li', 'Received 1 TUSD as your royalty on a sale of sword');
+  await sees(page, '#intents li', 'Received 1 TUSD as a royalty on a sale of sword');
   await fits(page, 'royalty-studio');
 });
 
@@ -209,7 +209,7 @@ test('an item that the page issues has a royalty, which an offer keeps through u
   await sees(issuer, '#issue', 'Enter a percentage up to 25%');
   await fill(issuer, 'issue', { royalty: '2,5 %' });
   await press(issuer, 'Issue');
-  await sees(issuer, '#intents li', /Issue helmet with a royalty of 2.5%.*It is settled/);
+  await sees(issuer, '#intents li', /Issued helmet with a royalty of 2.5%.*It is settled/);
 
   const [cat, item] = [await stage.counted('cat'), `${studio.address}/helmet`];
   const first = await client.ask({ signer: studio.signer, item, mint, amount: '1', reference: 'helmet' });

@@ -669,14 +669,14 @@ test('an item is offered, sold and shown; a session is opened and ended', bounde
   await page.locator('#open [name=key]').fill(other.signer.address);
   await page.locator('#open [name=maxVolume]').fill('100');
   await page.getByRole('button', { name: 'Open the session' }).click();
-  await page.locator('#intents li', { hasText: 'Session of 1' }).getByText('It is settled').waitFor();
+  await page.locator('#intents li', { hasText: 'a budget of 1' }).getByText('It is settled').waitFor();
 
   // The session key's payment holds back the wallet's own, until the session ends.
   await client.pay({ signer: other.signer, from: payer.signer.address, to: payee.signer.address, mint: 'TUSD', amount: '50', reference: crypto.randomUUID() });
   await page.locator('#intents li', { hasText: 'Pay 50' }).getByRole('button', { name: 'Cancel' }).click();
   await page.getByRole('button', { name: 'End them' }).click();
-  await page.locator('#intents li', { hasText: 'End the sessions' }).getByText('It is settled').waitFor();
-  await page.locator('#intents li:not(:has(button))', { hasText: 'Pay 50' }).waitFor();
+  await page.locator('#intents li', { hasText: 'Ended the budget' }).getByText('It is settled').waitFor();
+  await page.locator('#intents li:not(:has(button:not(.copy)))', { hasText: 'Pay 50' }).waitFor();
   await page.getByRole('tab', { name: 'Pay' }).click();
   await pay(page, '0.01');
   await saw(page, /Paid 0.01/);
@@ -959,7 +959,7 @@ test('many tabs leave the browser its connections to the node', bounded, async (
     const wallet = await first.context().newPage();
     await wallet.addInitScript(ghost, { addresses: [payer.signer.address] });
     await wallet.goto(`${net.nodes[0]}/wallet`);
-    await wallet.locator(`#intents li:has(a[href$="${id}"]) button`).waitFor();
+    await wallet.locator(`#intents li:has(a[href$="${id}"]) button:not(.copy)`).waitFor();
     tab = await first.context().newPage();
     await tab.goto(net.nodes[0]);
     await tab.locator('#live.on').waitFor();

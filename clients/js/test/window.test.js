@@ -33,7 +33,7 @@ test('the pages show a payment as confirmed long before it settles', { timeout: 
   await page.getByRole('link', { name: 'Go to my wallet' }).click();
   await sees('#balances .more', '994.995 TUSD can be spent now');
   await sees('#intents .steps .done', /^confirmed$/);
-  assert.equal(await page.locator('#intents button').count(), 0, 'a confirmed payment offers no cancel');
+  assert.equal(await page.locator('#intents button:not(.copy)').count(), 0, 'a confirmed payment offers no cancel');
 
   const link = await page.locator('#intents a').first().getAttribute('href');
   const client = createParadoxClient({ nodes: net.nodes.slice(1), network: net.file });

@@ -13,6 +13,10 @@ import { newestIntentVersion } from "./paradox.js";
  * @property {string} [memo]
  * @property {string} [signer] is the session key that has signed it.
  * @property {string} [counterparty]
+ * @property {number} [time] is in unix seconds.
+ * @property {string} [mint]
+ * @property {string} [amount] is in base units.
+ * @property {string} [item]
  */
 
 /** @typedef {{ history?: Listed[], unsettled?: Listed[], next?: string }} HistoryPage */

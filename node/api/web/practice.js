@@ -5,6 +5,7 @@ import { requestedMint } from "./checkout.js";
 import { choose, chosen } from "./connect.js";
 import { button } from "./controls.js";
 import { at, make } from "./dom.js";
+import { units } from "./figures.js";
 import { ownPage } from "./links.js";
 import { client, node, storageKey } from "./network.js";
 import { attempt, report } from "./notice.js";
@@ -76,7 +77,7 @@ async function getTestMoney(offered) {
 
   // The faucet may have completed a gift that a command had begun without a deposit.
   if (!deposited) throw new Error("The faucet has deposited nothing. If your wallet has test tokens, use Deposit.");
-  report(`You got ${tokens[deposited]} ${deposited} of test money. It appears in your balance in a moment.`);
+  report(`You got ${tokens[deposited].replace(/^\d+/, (whole) => units(whole))} ${deposited} of test money. It appears in your balance in a moment.`);
 }
 
 /** @returns {Promise<{ tokens: Record<string, string> } | { why: string }>} the faucet's gifts, or why there are none. */

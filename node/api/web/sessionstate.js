@@ -5,6 +5,7 @@ import { short } from "./controls.js";
 import { client, mintNamed } from "./network.js";
 import { followNode } from "./notice.js";
 import { now } from "./terms.js";
+import { phrase } from "./sentences.js";
 
 /** @import { ParadoxClient, PendingSession, Session } from "./paradox.js" */
 
@@ -82,7 +83,7 @@ export function describeTogether(key) {
  * Ends all sessions of a key.
  * @param {string} key
  */
-export async function revoke(key, what = `End the sessions of ${short(key)}`) {
+export async function revoke(key, what = phrase("revoke", { who: short(key) })) {
   await submit((options) => client.revokeSession({ signer: connected(), key }, options), what);
   await readSessions().catch(() => {}); // The poll reports a node that does not answer.
 }

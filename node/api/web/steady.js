@@ -24,7 +24,7 @@ function actionOf(button) {
   return JSON.stringify([button.id, button.textContent, row?.dataset.id ?? [title, row?.querySelector("b")?.textContent]]);
 }
 
-const buttonUnderPointer = () => point && document.elementFromPoint(...point)?.closest("button");
+const buttonUnderPointer = () => point && document.elementFromPoint(...point)?.closest("button:not(.copy)");
 
 function aim() {
   aimed = actionOf(buttonUnderPointer());
@@ -49,7 +49,7 @@ function hold(button) {
  * @param {() => void} change
  */
 export function changeSteadily(list, change) {
-  const read = () => [...list.children].map((row) => [...row.querySelectorAll("button")]);
+  const read = () => [...list.children].map((row) => [...row.querySelectorAll("button:not(.copy)")]);
   const before = read().map((buttons) => buttons.map(actionOf).join());
   change();
   if (!before.some(Boolean)) return;

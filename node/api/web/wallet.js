@@ -30,6 +30,7 @@ import { startSessionState } from "./sessionstate.js";
 import { startSpent } from "./spent.js";
 import { watchPointer } from "./steady.js";
 import { startSubscribe } from "./subscribe.js";
+import { startTransfers } from "./transfers.js";
 import { startVault } from "./vault.js";
 import { startWalletApps } from "./walletapps.js";
 
@@ -53,6 +54,7 @@ async function start() {
   startRequest();
   startReceived();
   startSpent();
+  startTransfers();
   startMarket();
   startSell();
   startBids();
