@@ -46,7 +46,7 @@ func (s *Site) rowsOf(ctx context.Context, l *leaf, wallet intent.Key, list []wi
 
 		switch {
 		case x.Fee == nil, *x.Fee == 0:
-		case x.Event == "fees": // Its fee is the part that has gone on to the members.
+		case x.Event == wire.FeesEvent: // Its fee is the part that has gone on to the members.
 			row.Sum = "+" + l.Money(*x.Mint, *x.Amount-*x.Fee)
 		case x.Direction == wire.Outward:
 			row.PaidFee = l.Money(*x.Mint, x.Fee)
@@ -66,7 +66,7 @@ func timeOfBalance(x *wire.Happening) string {
 	switch {
 	case x.Height == 0:
 		return "now"
-	case x.Event == "", x.Event == "landing", x.Event == "fees":
+	case x.Event == "", x.Event == wire.LandingEvent, x.Event == wire.FeesEvent:
 		return fmt.Sprint("after height ", x.Height)
 	}
 
@@ -83,7 +83,7 @@ func happeningsOf(statement *wire.Statement) []wire.Happening {
 			Leg: x.Leg, Memo: x.Memo}
 
 		if x.Direction == wire.FeeOnly {
-			list[k].Event, list[k].Direction, list[k].Amount, list[k].Fee = "fees", wire.Inward, x.Fee, nil
+			list[k].Event, list[k].Direction, list[k].Amount, list[k].Fee = wire.FeesEvent, wire.Inward, x.Fee, nil
 		}
 	}
 

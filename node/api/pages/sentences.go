@@ -140,7 +140,7 @@ func (s *Site) describeRow(ctx context.Context, l *leaf, wallet intent.Key, x *w
 		values["amount"] = textPhrase(l.Money(*x.Mint, cmp.Or(x.Amount, new(uint64))))
 	}
 
-	if x.Event == "fees" && x.Fee != nil {
+	if x.Event == wire.FeesEvent && x.Fee != nil {
 		values["part"] = textPhrase(l.Money(*x.Mint, x.Fee))
 	}
 

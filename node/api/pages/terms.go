@@ -37,5 +37,5 @@ func explainTerms(terms ...string) (template.HTML, error) {
 		}
 	}
 
-	return template.HTML(`<p class="glossary">` + strings.Join(sentences, " ") + "</p>"), nil //nolint:gosec // It is fixed.
+	return template.HTML(`<p class="glossary">` + strings.Join(sentences, " ") + "</p>"), nil //nolint:gosec // A constant.
 }
