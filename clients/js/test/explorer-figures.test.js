@@ -280,6 +280,7 @@ browserTest('a standing session shows its terms, and its payments name its key',
 
 browserTest('the receipt of a purchase has its seller and its goods, and the height counts it once', async () => {
   const [ann, ben] = wallets;
+  await settle(); // An earlier test has left a payment in the window.
   await sell(ben, ann, 7n, 1_000_000n);
   await pay(ann, ben, 'GEM', 2n);
   const height = await settle();
@@ -364,7 +365,8 @@ browserTest('the front page explains netting and the fee at once, and its height
 });
 
 browserTest('a search says what a number or an address is', async () => {
-  const { height } = await api('/api/status');
+  const name = `marker${serial}`;
+  const height = await settle();
   const { hash, members } = await api('/api/network');
   const { page, sees } = await world.open(node);
   const search = (/** @type {string} */ text) => page.goto(`${node}/find?q=${encodeURIComponent(text)}`);
@@ -379,15 +381,15 @@ browserTest('a search says what a number or an address is', async () => {
     await sees('#known', what);
   }
 
-  const item = `/item/${wallets[0].address}/marker0`;
-  const pages = { [`Height ${height}`]: `/round/${height}`, member1: '/members', gem: `/wallet/${mintOf('GEM').mint}`, marker0: item };
+  const item = `/item/${wallets[0].address}/${name}`;
+  const pages = { [`Height ${height}`]: `/round/${height}`, member1: '/members', gem: `/wallet/${mintOf('GEM').mint}`, [name]: item };
   for (const [text, path] of Object.entries({ ...pages, [`https://other.example/prefix${item}`]: item })) {
     await search(text);
     assert.equal(page.url(), node + path, text);
   }
 
-  await world.client.waitFor(await world.client.issue({ signer: wallets[1], item: 'marker0' }), 'settled', until());
-  await search('marker0');
+  await world.client.waitFor(await world.client.issue({ signer: wallets[1], item: name }), 'settled', until());
+  await search(name);
   assert.equal(await page.locator('#found li', { hasText: 'issued by' }).count(), 2, 'the items that share a name');
 
   await search('bafkreiabc');
