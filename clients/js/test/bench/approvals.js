@@ -26,20 +26,26 @@ const sheet = join(home, 'wallets.csv');
 writeFileSync(sheet, `address,amount,reference\n${wallets.map(({ address }) => `${address},1,${address}\n`).join('')}`);
 execFileSync(paradox, ['payout', sheet, '--mint', 'TUSD', '--key', join(home, 'payee.json'), '--open-entries', '--yes'], { stdio: 'pipe' });
 
+const customers = referencesOf(count).map((reference, k) => ({
+  link: parseSubscriptionLink(client.network, subscriptions.create(reference, plan)),
+  key: createKeypairSigner(createHmac('sha256', secret).update(`Paradox subscription key v1\n${reference}`).digest()),
+  wallet: wallets[k % wallets.length],
+}));
+
 // The first period ends when the approvals and its payments have had time to settle.
 const now = Math.floor(Date.now() / 1000);
-const end = now + 10 + Math.ceil(3 * client.file.params.max_wait_ms / 1000 + Number(count) / 100);
+const end = now + 30 + Math.ceil(3 * client.file.params.max_wait_ms / 1000 + Number(count) / 50);
 const start = isDue ? end - 3600 : now;
 
 /** Signs an intent for each subscription, and waits until all have settled. Those of a wallet do so in their order. */
 async function settleEach (/** @type {Function} */ sign) {
-  const signed = await Promise.all(referencesOf(count).map((reference, k) =>
-    sign(reference, parseSubscriptionLink(client.network, subscriptions.create(reference, plan)), wallets[k % wallets.length], k)));
-  const sent = await client.sendAll(signed);
+  const sent = await client.sendAll(await Promise.all(customers.map((customer, k) => sign(customer, k))));
+  const { refused } = sent.find((one) => one.refused) ?? {};
+  if (refused) throw new Error(`the node has refused an intent, perhaps because the machine is too busy: ${refused.detail}`);
   await Promise.all(sent.slice(-wallets.length).map(({ id }) => client.waitFor(id, 'settled')));
 }
 
-await settleEach((_, { key, to, mint, maxVolume }, wallet, k) => {
+await settleEach(({ link: { key, to, mint, maxVolume }, wallet }, k) => {
   const frame = { from: wallet.address, nonce: BigInt(Math.floor(k / wallets.length) + 1), created: BigInt(start), lifetime: 3600 };
   const terms = { key, mint, maxVolume, payees: [to], period: plan.per, actions: ['pay'], ends: BigInt(subscriptionTerm(plan.per, start).ends) };
   return signIntent(client.network, wallet, createBudgetIntent(client.network, { ...frame, ...terms }));
@@ -47,8 +53,7 @@ await settleEach((_, { key, to, mint, maxVolume }, wallet, k) => {
 
 if (isDue) {
   const memo = `subscription ${[start, end].map((time) => new Date(1000 * time).toISOString().replace('.000', '')).join('/')}`;
-  await settleEach((reference, { to, mint, amount }, wallet) => {
-    const key = createKeypairSigner(createHmac('sha256', secret).update(`Paradox subscription key v1\n${reference}`).digest());
+  await settleEach(({ link: { to, mint, amount }, key, wallet }) => {
     const payment = { from: wallet.address, signer: key.address, nonce: 1n, created: BigInt(now), to, mint, amount, memo };
     return signIntent(client.network, key, createPayIntent(client.network, payment));
   });
