@@ -188,6 +188,12 @@ test('many waits for payment requests share their polls, and only a proven payme
   await Promise.all(waits);
 }));
 
+test('concurrent calls share one comparison of the clocks', () => inVirtualTime(async (clock) => {
+  const { node, payAll } = stage(clock);
+  await payAll(10);
+  assert.equal(node.count(/status$/), 1);
+}));
+
 test('a restart sends its payments in lists', () => inVirtualTime(async (clock) => {
   const { node, connect, pay } = stage(clock);
   node.submit = () => problem(503, 'busy');
