@@ -14110,11 +14110,12 @@ var memoOf = (intent) => intent.kind === "pay" ? intent.memo : void 0;
 // packages/client/dist/time.js
 var tolerated = 20;
 var holds = 6e4;
+var sharedWait = 1e3;
 var NetworkTime = class {
   settings;
   nodes;
   read;
-  sharing;
+  running;
   constructor(settings, nodes) {
     this.settings = settings;
     this.nodes = nodes;
@@ -14138,11 +14139,15 @@ var NetworkTime = class {
    */
   async now(signal) {
     const { clock } = this.settings;
-    if (this.read === void 0 || Math.abs(clock.now() - this.read.at) > holds) {
-      throwIfAborted2(signal);
-      await (this.nodes.crowd.isCrowded ? abortable(this.sharing ??= this.refresh().finally(() => {
-        this.sharing = void 0;
-      }), signal) : this.refresh(signal));
+    const isStale = () => this.read === void 0 || Math.abs(clock.now() - this.read.at) > holds;
+    if (isStale() && this.running !== void 0) {
+      await abortable(this.running, anySignal(signal, timeoutSignal(sharedWait))).catch(() => throwIfAborted2(signal));
+    }
+    if (isStale()) {
+      this.running = this.refresh(signal).finally(() => {
+        this.running = void 0;
+      });
+      await this.running;
     }
     return BigInt(Math.floor(clock.now() / 1e3 + this.read.offset));
   }
