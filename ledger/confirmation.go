@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -46,11 +45,9 @@ func (c *Confirmation) VerifyBy(f *network.File, signers Committee) (*Slice, err
 	case s.Epoch != signers.Epoch:
 		return nil, fmt.Errorf("%w: its slice is of epoch %d, the members known are of %d",
 			ErrCertificate, s.Epoch, signers.Epoch)
-	case !bytes.Equal(c.Proof.Leaf, AcceptedLeaf(c.ID)):
-		return nil, fmt.Errorf("%w: its leaf is not that of %s", ErrProof, c.ID)
 	}
 
-	if err := c.Proof.Verify(s.Root); err != nil {
+	if err := c.Proof.VerifyAccepted(c.ID, s.Root); err != nil {
 		return nil, err
 	}
 	return s, nil

@@ -38,10 +38,18 @@ func (r *Receipt) VerifyBy(f *network.File, signers Committee) (*Header, error) 
 	if err != nil {
 		return nil, err
 	}
-	if !bytes.Equal(r.Proof.Leaf, AcceptedLeaf(r.ID)) {
-		return nil, fmt.Errorf("%w: its leaf is not that of %s", ErrProof, r.ID)
+	if err := r.Proof.VerifyAccepted(r.ID, h.OutcomeRoot); err != nil {
+		return nil, err
 	}
-	return h, r.Proof.Verify(h.OutcomeRoot)
+	return h, nil
+}
+
+// VerifyAccepted checks that the proof leads from the leaf of an accepted intent to a root.
+func (p *Proof) VerifyAccepted(id intent.ID, root intent.Hash) error {
+	if !bytes.Equal(p.Leaf, AcceptedLeaf(id)) {
+		return fmt.Errorf("%w: its leaf is not that of %s", ErrProof, id)
+	}
+	return p.Verify(root)
 }
 
 // jsonHeader is a header as the API shows it: digests in hex, keys in base58, event numbers as decimal strings.

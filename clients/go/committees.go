@@ -29,7 +29,8 @@ const (
 // committees is what a client has verified about the changes of a network's members
 // (docs/spec/answers.md).
 type committees struct {
-	verifier epochs.Verifier
+	verifier     epochs.Verifier
+	certificates epochs.Certificates
 	// known has changes for readers that must not wait for a survey.
 	known atomic.Pointer[epochs.Known]
 	// isServed reports whether a node has said that it is of this network.
@@ -48,9 +49,9 @@ type committees struct {
 // WithLeast returns a copy of the client that refuses every proof of a committee before least, old
 // receipts included. Take least from the vault, or from a proof that you trust.
 func (c *Client) WithLeast(least ledger.Committee) *Client {
-	other := *c
-	other.least, other.committees, other.joiner = least, new(sync.Map), new(joiner)
-	return &other
+	other := c.withOwnLists()
+	other.least, other.committees = least, new(sync.Map)
+	return other
 }
 
 // Committee returns the newest committee that the client has verified, in a proof or in the answers of

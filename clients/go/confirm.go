@@ -52,7 +52,7 @@ func (s *IntentStatus) confirmedSlice(
 		return nil, nil, s.unproven(err)
 	}
 
-	slice, err := c.VerifyBy(f, signers)
+	slice, err := k.certificates.Confirmation(f, c, signers)
 	err = cmp.Or(err, c.Epochs.Reach(f, least))
 	if err == nil && now.Unix() > 0 { // With the zero time, a caller asks for no check of the time.
 		err = slice.CheckAhead(f, now)

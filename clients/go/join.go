@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -18,14 +19,33 @@ import (
 // one while it stores the other.
 const joinLanes = 2
 
+// A busy client gathers small submissions, since a public node allows an address only 50 requests a second.
+const (
+	// gatherTime bounds how long the first submission of a list waits, and gatherGap how long it waits for one more.
+	gatherTime = 250 * time.Millisecond
+	gatherGap  = 100 * time.Millisecond
+	// gatherMost is the number of submissions that leave at once. An address may send 250 intents a second.
+	gatherMost = 200
+	// gatherRest is how long a client does not gather after a submission has waited in vain. Its caller may be a loop
+	// that submits one payment after the other.
+	gatherRest = 2 * time.Second
+)
+
 // A joiner sends the submissions of concurrent callers as lists, which a node takes in much faster
-// than single intents. A submission waits only while every lane is busy, never for a timer.
+// than single intents. Unless the client is busy, a submission waits only while every lane is in use.
 type joiner struct {
 	mu sync.Mutex
-	// busy counts the lanes that have a goroutine. It is joinLanes whenever queue is not empty.
+	// busy counts the lanes that have a goroutine. It is not 0 while queue has a submission.
 	busy int
 	// queue has one submission per waiting caller, so the callers bound it.
 	queue []*submission
+
+	// gathered has the submissions that wait for company since gatheredAt, until timer moves them to the queue.
+	gathered   []*submission
+	gatheredAt time.Time
+	timer      *time.Timer
+	// restsUntil is the end of a [gatherRest].
+	restsUntil time.Time
 }
 
 // A submission is one caller's part of a list.
@@ -57,10 +77,13 @@ func (c *Client) submitJoined(ctx context.Context, list []*intent.Signed, wishes
 	s := &submission{ctx: ctx, list: slices.Clone(list), wishes: wishes, done: make(chan submitted, 1)}
 	j := c.joiner
 	j.mu.Lock()
-	if j.busy < joinLanes {
+	switch {
+	case c.waits.isBusy() && len(list) <= fewWaits && time.Now().After(j.restsUntil):
+		j.gather(s, c.sendGathered)
+	case j.busy < joinLanes:
 		j.busy++
 		go c.runLane([]*submission{s})
-	} else {
+	default:
 		j.queue = append(j.queue, s)
 	}
 	j.mu.Unlock()
@@ -70,6 +93,46 @@ func (c *Client) submitJoined(ctx context.Context, list []*intent.Signed, wishes
 		return answer
 	case <-ctx.Done():
 		return submitted{doubt: true, err: fmt.Errorf("%w: %w", ErrUnreachable, ctx.Err())}
+	}
+}
+
+// gather holds a submission back, and arranges for send to be called. The caller holds j.mu.
+func (j *joiner) gather(s *submission, send func()) {
+	if len(j.gathered) == 0 {
+		j.gatheredAt = time.Now()
+		j.timer = time.AfterFunc(gatherGap, send)
+	}
+
+	j.gathered = append(j.gathered, s)
+
+	if len(j.gathered) >= gatherMost {
+		j.timer.Reset(0)
+	} else {
+		j.timer.Reset(min(gatherGap, gatherTime-time.Since(j.gatheredAt)))
+	}
+}
+
+// sendGathered queues the gathered submissions, and runs a lane for them if one is free.
+func (c *Client) sendGathered() {
+	j := c.joiner
+	j.mu.Lock()
+
+	if len(j.gathered) == 1 {
+		j.restsUntil = time.Now().Add(gatherRest)
+	}
+
+	j.queue = append(j.queue, j.gathered...)
+	j.gathered = nil
+
+	hasLane := j.busy < joinLanes
+	if hasLane {
+		j.busy++
+	}
+
+	j.mu.Unlock()
+
+	if hasLane {
+		c.runLane(j.next())
 	}
 }
 
@@ -109,21 +172,17 @@ func (c *Client) sendGroup(group []*submission) {
 		return
 	}
 
-	// The request lasts as long as any caller waits for it.
-	ctx, cancel := context.WithCancel(context.WithoutCancel(group[0].ctx))
-	defer cancel()
-	var left atomic.Int64
+	var callers []context.Context
 	var list []*intent.Signed
 	var wishes []string
 	for _, s := range group {
 		list = append(list, s.list...)
 		wishes = append(wishes, s.wishes...)
-		defer context.AfterFunc(s.ctx, func() {
-			if left.Add(1) == int64(len(group)) {
-				cancel()
-			}
-		})()
+		callers = append(callers, s.ctx)
 	}
+
+	ctx, release := whileAny(callers)
+	defer release()
 
 	all := c.submitList(ctx, list, wishes)
 	for _, s := range group {
@@ -136,6 +195,30 @@ func (c *Client) sendGroup(group []*submission) {
 			own.doubt = own.doubt || all.doubt
 		}
 		s.done <- own
+	}
+}
+
+// whileAny returns the context of a shared request, which lasts as long as any of its callers waits for it.
+func whileAny(callers []context.Context) (_ context.Context, release func()) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(callers[0]))
+	stops := make([]func() bool, len(callers))
+
+	var left atomic.Int64
+
+	for k, caller := range callers {
+		stops[k] = context.AfterFunc(caller, func() {
+			if left.Add(1) == int64(len(callers)) {
+				cancel()
+			}
+		})
+	}
+
+	return ctx, func() {
+		for _, stop := range stops {
+			stop()
+		}
+
+		cancel()
 	}
 }
 

@@ -34,7 +34,7 @@ func (c *Client) prefer(node int) { c.current.Store(int32(node)) } //nolint:gose
 func (c *Client) only(n int) *Client {
 	return &Client{
 		nodes: c.nodes[n : n+1], current: new(atomic.Int32), http: c.http, wait: c.wait, joiner: new(joiner), files: c.files,
-		least: c.least, committees: c.committees,
+		least: c.least, committees: c.committees, lookups: c.lookups, joins: c.joins, waits: c.waits,
 		slowAt: c.slowAt, heardAt: c.heardAt, downAt: c.downAt, receiptPaths: c.receiptPaths, dropPaths: c.dropPaths,
 	}
 }
@@ -117,6 +117,7 @@ func askNodes[T any](
 		defer cancel()
 
 		opinions := make(chan opinion, len(nodes))
+		began := time.Now()
 
 		for asked, heard := 0, 0; heard < len(nodes); {
 			if asked < len(nodes) {
@@ -130,7 +131,9 @@ func askNodes[T any](
 			case o := <-opinions:
 				heard++
 
-				if limited.Err() != nil && ctx.Err() == nil {
+				// A lookup can run out of time in the client's own queue, while its node answers others.
+				wasQueued := c.joins != joinNever && c.heardAt.isSince(c.nodes[o.node], began)
+				if limited.Err() != nil && ctx.Err() == nil && !wasQueued {
 					c.silentUntil[o.node].Store(time.Now().Add(silenceRest).UnixNano())
 				}
 

@@ -149,44 +149,53 @@ func (c *call) storeResumed(r *record, stage outboxstate.Stage) error {
 func (c *call) lookUpAll(ctx context.Context, records []*record, answers map[*record][]Result) error {
 	networks := map[mintUse]*intent.Network{}
 
+	var (
+		ids      []intent.ID
+		askedFor []*record // askedFor has the record of each id.
+	)
+
 	for _, r := range records {
 		use := mintUseOf(&r.last().Intent)
 		if _, isAsked := networks[use]; !isAsked {
 			networks[use] = c.node.networkOf(ctx, r.last())
 		}
 
-		var results []Result
-
-		for _, s := range r.newestFirst() {
-			result, err := c.lookUp(ctx, computedID(networks[use], s))
-			if err != nil {
-				return err
-			}
-
-			results = append(results, result)
+		if networks[use] == nil {
+			answers[r] = slices.Repeat([]Result{notResumed()}, len(r.attempts))
+			continue
 		}
 
-		answers[r] = results
+		for _, s := range r.newestFirst() {
+			ids = append(ids, idOf(networks[use], &s.Intent))
+			askedFor = append(askedFor, r)
+		}
+	}
+
+	var results []Result
+
+	for s, err := range c.node.Statuses(ctx, ids) {
+		switch {
+		case errors.Is(err, ErrUnknown):
+			results = append(results, notResumed())
+		case err != nil:
+			return err
+		default:
+			results = append(results, Result{State: s.State})
+		}
+
+		if r := askedFor[0]; len(results) == len(r.attempts) {
+			answers[r] = results
+			results = nil
+		}
+
+		askedFor = askedFor[1:]
 	}
 
 	return nil
 }
 
-// lookUp returns the state of an intent as a result. id may be nil.
-func (c *call) lookUp(ctx context.Context, id *intent.ID) (Result, error) {
-	lacking := Result{Code: NotResumed, Detail: "the node does not have it, and a restart does not send it"}
-	if id == nil {
-		return lacking, nil
-	}
-
-	switch s, err := c.node.status(ctx, *id, ""); {
-	case errors.Is(err, ErrUnknown):
-		return lacking, nil
-	case err != nil:
-		return Result{}, err
-	default:
-		return Result{State: s.State}, nil
-	}
+func notResumed() Result {
+	return Result{Code: NotResumed, Detail: "the node does not have it, and a restart does not send it"}
 }
 
 // resumedResult adds what the outbox knows to the result of a record's attempt.

@@ -18,7 +18,7 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 	c.each(where(jobs, func(j *job) bool { return j.record != nil }), c.retire)
 
 	for key, jobs := range byKey(jobs) {
-		agreed, err := c.node.agreedNonces(ctx, key, len(jobs))
+		agreed, err := c.noncesFor(ctx, key, jobs)
 		w := agreed.shared
 
 		if err == nil && slices.ContainsFunc(jobs, func(j *job) bool { return j.Contested }) {
@@ -26,6 +26,7 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 		}
 
 		if err == nil {
+			w = new(*w) // Other calls can have the same answer.
 			w.Wallet = key.wallet
 			w.Signer = key.signer
 

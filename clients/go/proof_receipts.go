@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -104,9 +105,19 @@ func (p *prover) proveAt(ctx context.Context, node *Client, ids []intent.ID, pro
 
 	fetched := map[ledger.CID]bool{}
 
-	for _, id := range ids {
+	examined, listedUpTo := 0, 0
+
+	defer func() { p.listed = nil }()
+
+	for k, id := range ids {
 		if !missing[id] {
 			continue
+		}
+
+		// The first receipts show whether whole batches serve. If they do not, the others come in lists.
+		if examined++; examined > fewReceipts && k >= listedUpTo && !p.failed[node] {
+			listedUpTo = min(k+wire.MaxStatuses, len(ids))
+			p.listed = node.shownOf(ctx, only(ids[k:listedUpTo], func(id intent.ID) bool { return missing[id] }))
 		}
 
 		user := p.examine(ctx, node, id)
@@ -127,6 +138,21 @@ func (p *prover) proveAt(ctx context.Context, node *Client, ids []intent.ID, pro
 			delete(missing, i.ID)
 		}
 	}
+}
+
+// shownOf returns the statuses that a node shows for some intents, up to its first failure.
+func (c *Client) shownOf(ctx context.Context, ids []intent.ID) map[intent.ID]*IntentStatus {
+	shown := map[intent.ID]*IntentStatus{}
+
+	for s, err := range c.Statuses(ctx, ids) {
+		if err == nil {
+			shown[s.ID] = s
+		} else if !isNotFound(err) {
+			break
+		}
+	}
+
+	return shown
 }
 
 // takenBy returns the intents of a certified height, or none if the node does not supply its batch.

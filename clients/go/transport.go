@@ -25,11 +25,10 @@ type PeerTransport interface {
 // WithTransport returns a copy of the client that sends its requests through t. An error of t counts as a lost
 // answer, unless it is a *net.OpError of the operation "dial".
 func (c *Client) WithTransport(t http.RoundTripper) *Client {
-	other := *c
+	other := c.withOwnLists()
 	other.http = &http.Client{Transport: t}
-	other.joiner = new(joiner)
 
-	return &other
+	return other
 }
 
 // preferMemberOf turns to the peer at which the devices of a wallet meet. A list of URLs keeps its order.

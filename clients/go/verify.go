@@ -42,7 +42,7 @@ func (s *IntentStatus) receipt(
 		return nil, nil, s.unproven(err)
 	}
 
-	h, err := r.VerifyBy(f, signers)
+	h, err := k.certificates.Receipt(f, r, signers)
 	err = cmp.Or(err, r.Epochs.Reach(f, least))
 	switch {
 	case err != nil:

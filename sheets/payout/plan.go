@@ -12,8 +12,6 @@ import (
 	"time"
 
 	"github.com/gagliardetto/solana-go"
-	"golang.org/x/sync/errgroup"
-
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
@@ -25,9 +23,6 @@ import (
 	"github.com/phantom-paradox/paradox/sheets/paid"
 	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
-
-// lookups is the number of requests for the states of rows that are on their way at once.
-const lookups = 8
 
 // A Vault is what a payout needs of a [wallet.Client].
 type Vault interface {
@@ -235,26 +230,26 @@ func (p *Payout) isDue(r *Row) bool {
 // lookUp asks the node about pending rows, and returns those that a height has taken. A row of the
 // outbox stays pending until the outbox has seen it settled.
 func (p *Payout) lookUp(ctx context.Context, rows []*Row) (map[*Row]bool, error) {
-	states := make([]client.IntentStatus, len(rows))
-
-	g, asking := errgroup.WithContext(ctx)
-	g.SetLimit(lookups)
+	ids := make([]intent.ID, len(rows))
 	for k, r := range rows {
-		g.Go(func() error {
-			s, err := p.Node.Intent(asking, *r.ID)
-			if err == nil {
-				states[k].State, states[k].Dropped = s.State, s.Dropped
-				r.uncovered = s.Pending != nil && s.Pending.Code == intent.Uncovered
-				p.learnNonce(r, s)
-			} else if !errors.Is(err, client.ErrUnknown) {
-				return err
-			}
-			return nil
-		})
+		ids[k] = *r.ID
 	}
 
-	if err := g.Wait(); err != nil {
-		return nil, err
+	var states []client.IntentStatus
+
+	for s, err := range p.Node.Statuses(ctx, ids) {
+		r := rows[len(states)]
+
+		switch {
+		case errors.Is(err, client.ErrUnknown):
+			states = append(states, client.IntentStatus{})
+		case err != nil:
+			return nil, err
+		default:
+			states = append(states, client.IntentStatus{State: s.State, Dropped: s.Dropped})
+			r.uncovered = s.Pending != nil && s.Pending.Code == intent.Uncovered
+			p.learnNonce(r, s)
+		}
 	}
 
 	taken := map[*Row]bool{}

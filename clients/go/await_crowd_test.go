@@ -1,0 +1,246 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// A crowd has concurrent waits, and counts those that have ended without an error.
+type crowd struct {
+	sync.WaitGroup
+
+	ended atomic.Int64
+}
+
+func (w *crowd) start(wait func() error) {
+	w.Go(func() {
+		if wait() == nil {
+			w.ended.Add(1)
+		}
+	})
+}
+
+func (w *crowd) await(ctx context.Context, n *busyNode, c *Client, ids []intent.ID) {
+	for _, id := range ids {
+		w.start(func() error {
+			_, err := c.AwaitProven(ctx, n.file, id, Settled, nil)
+			return err
+		})
+	}
+}
+
+// wantEnded lets virtual time pass.
+func (w *crowd) wantEnded(t *testing.T, after time.Duration, want int) {
+	t.Helper()
+	time.Sleep(after)
+	synctest.Wait()
+
+	if got := int(w.ended.Load()); got != want {
+		t.Errorf("after %s: got %d waits ended, want %d", after, got, want)
+	}
+}
+
+// withCrowd runs a test in virtual time, and then ends its waits.
+func withCrowd(t *testing.T, test func(context.Context, *testing.T, *busyNode, *crowd)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		waits := new(crowd)
+
+		test(ctx, t, newBusyNode(t), waits)
+		cancel()
+		waits.Wait()
+		time.Sleep(time.Second)
+	})
+}
+
+func TestTheWaitsOfAHeightShareTheirPolls(t *testing.T) {
+	withCrowd(t, func(ctx context.Context, t *testing.T, n *busyNode, waits *crowd) {
+		const count = 300
+
+		ids := n.add(count)
+		c := n.client("first", "second")
+		leaving, leave := context.WithCancel(ctx)
+
+		waits.await(leaving, n, c, ids[:100])
+		waits.await(ctx, n, c, ids[100:])
+		waits.wantEnded(t, time.Second, 0)
+		n.takeCount()
+		leave()
+		waits.wantEnded(t, 30*time.Second, 0)
+
+		if got := n.takeCount(); got > 5*30 {
+			t.Errorf("got %d requests to two nodes in 30 s, want at most five a second", got)
+		}
+
+		n.settle()
+		waits.wantEnded(t, 2*time.Second, count-100)
+
+		if got := n.takeCount(); got > 20 {
+			t.Errorf("got %d requests at the end of the height, want at most 20", got)
+		}
+	})
+}
+
+func TestEveryWaitOfACrowdGetsItsTurn(t *testing.T) {
+	withCrowd(t, func(ctx context.Context, t *testing.T, n *busyNode, waits *crowd) {
+		ids := n.add(40)
+		waits.await(ctx, n, n.client("node"), ids)
+		waits.wantEnded(t, time.Second, 0)
+		n.drop(ids[17])
+		waits.wantEnded(t, 40/fewWaits*(turnEvery+shortListPace), 1)
+	})
+}
+
+func TestALoneWaitPollsByItself(t *testing.T) {
+	withCrowd(t, func(ctx context.Context, t *testing.T, n *busyNode, waits *crowd) {
+		waits.await(ctx, n, n.client("old"), n.add(1))
+		waits.wantEnded(t, time.Second, 0)
+		n.settle()
+		waits.wantEnded(t, awaitEvery, 1)
+
+		if got := n.requests["statuses"]; got != 0 {
+			t.Errorf("got %d lists, want none", got)
+		}
+	})
+}
+
+func TestACrowdEndsAtANodeWithoutTheRoute(t *testing.T) {
+	withCrowd(t, func(ctx context.Context, t *testing.T, n *busyNode, waits *crowd) {
+		waits.await(ctx, n, n.client("old"), n.add(20))
+		waits.wantEnded(t, 2*time.Second, 0)
+		n.settle()
+		waits.wantEnded(t, 5*time.Second, 20)
+	})
+}
+
+func TestALiarCannotHoldUpACrowd(t *testing.T) {
+	withheld := func(list *wire.Statuses) {
+		for k, entry := range list.Statuses {
+			stuck := wire.IntentStatus{ID: entry.Status.ID, State: Pending, Progress: &Progress{Height: 1}}
+			list.Statuses[k] = wire.StatusEntry{Status: &wire.ListedStatus{IntentStatus: stuck}}
+		}
+	}
+
+	for name, lie := range map[string]func(*wire.Statuses){
+		"pending for ever": withheld,
+		"empty lists":      func(list *wire.Statuses) { list.Statuses = nil },
+		"one entry a list": func(list *wire.Statuses) { list.Statuses = list.Statuses[:1] },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withCrowd(t, func(ctx context.Context, t *testing.T, n *busyNode, waits *crowd) {
+				n.falsify = lie
+				waits.await(ctx, n, n.client("liar", "honest"), n.add(150))
+				waits.wantEnded(t, time.Second/10, 0)
+				n.settle()
+				waits.wantEnded(t, answerWait+2*secondSightEvery, 150)
+			})
+		})
+	}
+}
+
+func TestABackendNeedsFewRequestsPerPayment(t *testing.T) {
+	withCrowd(t, func(ctx context.Context, t *testing.T, n *busyNode, waits *crowd) {
+		const payments, first = 400, 100
+
+		for k := range payments {
+			if k == first { // Until it is busy, a client holds nothing back.
+				n.takeCount()
+			}
+
+			waits.start(func() error {
+				sent := n.pay(strconv.Itoa(k))
+				if sent.Err != nil || sent.Code != "" {
+					t.Errorf("payment %d: got %+v, want it taken", k, sent)
+					return errors.ErrUnsupported
+				}
+
+				_, err := n.box.node.AwaitProven(ctx, n.file, *sent.ID, Settled, nil)
+
+				return err
+			})
+			time.Sleep(10 * time.Millisecond)
+		}
+
+		time.Sleep(gatherTime)
+		n.settle()
+		waits.wantEnded(t, 2*time.Second, payments)
+
+		if got, most := n.takeCount(), (payments-first)*15/100; got > most {
+			t.Errorf("got %d requests for %d payments, want at most %d", got, payments-first, most)
+		}
+	})
+}
+
+func TestALoopOfPaymentsIsHeldBackOnlyOnce(t *testing.T) {
+	withCrowd(t, func(ctx context.Context, t *testing.T, n *busyNode, waits *crowd) {
+		n.pay("first")
+		waits.await(ctx, n, n.box.node, n.add(manyWaits))
+		waits.wantEnded(t, time.Second, 0)
+
+		began := time.Now()
+
+		for k := range 10 {
+			if sent := n.pay(strconv.Itoa(k)); sent.Err != nil || sent.Code != "" {
+				t.Errorf("payment %d: got %+v, want it taken", k, sent)
+			}
+		}
+
+		if got := time.Since(began); got != gatherGap {
+			t.Errorf("got a delay of %s in all, want %s", got, gatherGap)
+		}
+	})
+}
+
+func TestTheWaitsForRequestsShareTheirPolls(t *testing.T) {
+	withCrowd(t, func(ctx context.Context, t *testing.T, n *busyNode, waits *crowd) {
+		const count = 100
+
+		paid := n.known[n.add(1)[0]]
+		n.settle()
+		n.add(count - 1)
+
+		c := n.client("node")
+		await := func(reference string, amount uint64) {
+			r := &Request{To: *paid.To, Mint: *paid.Mint, Amount: amount, Reference: reference}
+			waits.start(func() error {
+				p, err := c.AwaitPayment(ctx, n.file, r)
+				if err == nil && p.Intent.Memo != reference {
+					t.Errorf("got the payment of %q, want that of %q", p.Intent.Memo, reference)
+				}
+
+				return err
+			})
+		}
+
+		for k := range count {
+			await(strconv.Itoa(count-k), paid.Amount)
+		}
+
+		await("2", paid.Amount+1)
+		await("unpaid", paid.Amount)
+		waits.wantEnded(t, 10*time.Second, 1)
+		n.takeCount()
+		waits.wantEnded(t, 30*time.Second, 1)
+
+		if got := n.takeCount(); got > 4*30+2 {
+			t.Errorf("got %d requests in 30 s, want four a second", got)
+		}
+
+		n.settle()
+		waits.wantEnded(t, time.Second, count)
+
+		if got := n.takeCount(); got > 30 {
+			t.Errorf("got %d requests at the end of the height, want at most 30", got)
+		}
+	})
+}
