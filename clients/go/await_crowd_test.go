@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"net/http"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -177,6 +178,30 @@ func TestABackendNeedsFewRequestsPerPayment(t *testing.T) {
 
 		if got, most := n.takeCount(), (payments-first)*15/100; got > most {
 			t.Errorf("got %d requests for %d payments, want at most %d", got, payments-first, most)
+		}
+	})
+}
+
+func TestABurstOfPaymentsSharesItsNonces(t *testing.T) {
+	withCrowd(t, func(_ context.Context, t *testing.T, n *busyNode, calls *crowd) {
+		const payments = 3 * manyWaits
+
+		n.pay("first")
+		n.takeCount()
+		n.box.node.http.Transport = inMemory(func(w http.ResponseWriter, r *http.Request) {
+			time.Sleep(50 * time.Millisecond)
+			n.serve(w, r)
+		})
+
+		for k := range payments {
+			calls.start(func() error { return n.pay(strconv.Itoa(k)).Err })
+		}
+
+		calls.wantEnded(t, time.Second, payments)
+
+		if got := n.requests["nonce"]; got != manyWaits+1 || len(n.statuses) != payments+1 {
+			t.Errorf("got %d requests for nonces and %d payments, want %d and %d",
+				got, len(n.statuses), manyWaits+1, payments+1)
 		}
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -14,6 +15,9 @@ const nonceReuse = time.Second
 
 // sharedNonces has the latest answers about the nonces of keys. Its zero value is ready for concurrent use.
 type sharedNonces struct {
+	// asking counts the calls that wait for an answer.
+	asking atomic.Int64
+
 	mu    sync.Mutex
 	byKey map[nonceKey]*nonceAnswer
 }
@@ -25,20 +29,31 @@ type nonceAnswer struct {
 
 	opinions nonceOpinions
 	err      error
+	// isAbandoned reports whether err is only due to the caller that has asked, which has left.
+	isAbandoned bool
 	// wishes counts those that have used it. The lock of its sharedNonces guards it.
 	wishes int
 }
 
-// noncesFor returns what the nodes say of a key's nonces. The calls of a busy client share that answer, unless a wish
-// competes with other outboxes or has lost a nonce.
+// noncesFor returns what the nodes say of a key's nonces. The calls of a busy client share that answer, and so do many
+// that begin together, unless a wish competes with other outboxes or has lost a nonce.
 func (c *call) noncesFor(ctx context.Context, key nonceKey, jobs []*job) (nonceOpinions, error) {
 	needsFresh := func(j *job) bool { return j.Contested || j.isRefund() || j.replaced != nil }
 
-	for c.node.waits.isBusy() && !slices.ContainsFunc(jobs, needsFresh) && ctx.Err() == nil {
+	shares := c.nonces.asking.Add(1) > manyWaits || c.node.waits.isBusy()
+	defer c.nonces.asking.Add(-1)
+
+	for shares && !slices.ContainsFunc(jobs, needsFresh) && ctx.Err() == nil {
 		a, isNew := c.nonces.latest(key)
 		if isNew {
 			a.opinions, a.err = c.node.agreedNonces(ctx, key, len(jobs))
 			a.wishes = len(jobs)
+			a.isAbandoned = a.err != nil && ctx.Err() != nil
+
+			if a.err != nil {
+				c.nonces.forget(key)
+			}
+
 			close(a.done)
 
 			return a.opinions, a.err
@@ -50,12 +65,8 @@ func (c *call) noncesFor(ctx context.Context, key nonceKey, jobs []*job) (nonceO
 			continue
 		}
 
-		if a.err != nil {
-			break // It may be the error of the other caller's context.
-		}
-
-		if c.nonces.use(key, a, len(jobs)) {
-			return a.opinions, nil
+		if !a.isAbandoned && (a.err != nil || c.nonces.use(key, a, len(jobs))) {
+			return a.opinions, a.err
 		}
 	}
 
