@@ -6510,7 +6510,10 @@ async function bestStatus({ clock }, nodes, question, read, options) {
     given.since = clock.now();
   }
   const askAll = async () => {
-    const answers = await nodes.askAll(question, read, (s) => s.state === "settled").catch(() => []);
+    const ended = new AbortController();
+    const asked = question.isPatient ? { ...question, signal: anySignal(question.signal, ended.signal) } : question;
+    const answers = await nodes.askAll(asked, read, (s) => s.state === "settled").catch(() => []);
+    ended.abort();
     throwIfAborted2(question.signal);
     return [...new Map([first, ...answers.map((a) => a.answer)].map((s) => [s.node, s])).values(), ...isProven(first) ? [first] : []];
   };
@@ -6754,7 +6757,8 @@ async function* searchPayments(settings, nodes, filter, unsettled, signal, lookU
   const wanted = (h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in" && (filter.memo === void 0 || h.textOr("memo", "") === filter.memo) && h.raw("leg") !== "share" && !(h.has("amount") && h.amount("amount") < least) && !isOfOtherMint(h);
   const deniesOne = () => filter.memo !== void 0 && yielded.size === 0;
   const search2 = { wallet: filter.to, query, unsettled, wanted, doubt: doubt2, isLookUp: lookUp !== void 0, deniesOne };
-  const statuses = lookUp?.hints?.length ? await Promise.all(lookUp.hints.map((id) => fetchStatus(settings, nodes, id, signal, { final: !unsettled }))).then((all) => all.filter(({ state }) => unsettled || state === "settled")) : searchHistory(settings, nodes, search2, signal);
+  const isRecent = (s) => !("accepted" in s) || s.accepted.header.time >= Number(query.get("since"));
+  const statuses = lookUp?.hints?.length ? await Promise.all(lookUp.hints.map((id) => fetchStatus(settings, nodes, id, signal, { final: !unsettled }))).then((all) => all.filter((s) => (unsettled || s.state === "settled") && isRecent(s))) : searchHistory(settings, nodes, search2, signal);
   for await (const status of statuses) {
     const { id, intent, confirmed } = status;
     if (intent?.kind !== "pay" || intent.to !== filter.to || intent.amount < least) {
@@ -7030,18 +7034,22 @@ async function pollForPayment(settings, nodes, request, options, pause) {
   let warnings = 0;
   const warningOnce = { ...settings, onWarning: (notice) => warnings++ === 0 && settings.onWarning(notice) };
   const warned = /* @__PURE__ */ new Set();
-  for (let hints2 = []; ; hints2 = hints2.length > 0 ? [] : await pause()) {
+  let kept = [];
+  const next = () => kept.length > 0 ? settings.clock.sleep(settings.pollInterval, signal).then(() => kept) : pause();
+  for (let hints2 = []; ; hints2 = hints2.length > 0 ? [] : await next()) {
     try {
       const payment = await findPayment(warningOnce, nodes, request, options, hints2);
       if (payment !== void 0) {
         return payment;
       }
+      kept = hints2;
     } catch (error) {
       throwIfAborted2(signal);
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__INVALID_REQUEST) || nodes.order().length === 0) {
         throw error;
       }
       const isPartial = isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE) || isUnreadable(error);
+      kept = hints2.length > 0 || isPartial ? hints2 : kept;
       if (isPartial && !warned.has(error.code)) {
         warned.add(error.code);
         settings.onNotice({ node: error.context.node, error });
@@ -7278,9 +7286,8 @@ var Arrivals = class {
       this.watching?.abort();
       this.watching = void 0;
       this.waits.forEach(({ wake }) => wake?.());
-    }
-    if (this.waits.size === 0) {
-      this.payees.clear();
+      const awaited = [...this.waits].map(({ to }) => to);
+      this.payees.forEach((_, to) => awaited.includes(to) || this.payees.delete(to));
     }
   }
   /** Sleeps until some payments may be those of a wait, and returns them. Without any, the wait should search itself. */
@@ -7344,7 +7351,7 @@ var Arrivals = class {
     }
     Object.assign(payee, { height: newest, rows });
     for (const wait of [...this.waits].filter((w) => w.to === to)) {
-      fresh.get(wait.memo)?.filter(({ isSettled }) => isSettled || wait.takesUnsettled).forEach(({ id }) => wait.hints.add(id));
+      fresh.get(wait.memo)?.filter(({ isSettled }) => isSettled || wait.takesUnsettled).forEach(({ id }) => wait.hints.size < few && wait.hints.add(id));
       if (wait.hints.size > 0) {
         wait.wake?.();
       }
@@ -8282,6 +8289,9 @@ var StatusLists = class {
   send;
   queue = [];
   singles = 0;
+  callers = 0;
+  // It ends the request for a list when the last caller has given up.
+  left;
   isRunning = false;
   lackingUntil = 0;
   /** `send` makes one request to the node. */
@@ -8311,7 +8321,9 @@ var StatusLists = class {
     if (!this.isRunning) {
       void this.run();
     }
-    return abortable(answer, signal);
+    const result = abortable(answer, signal);
+    this.callers++;
+    return result.finally(() => --this.callers === 0 && this.left?.abort());
   }
   async run() {
     const { clock } = this.settings;
@@ -8350,8 +8362,10 @@ var StatusLists = class {
     if (ids.length === 0) {
       return 0;
     }
+    const { signal } = this.left = new AbortController();
     try {
-      const list2 = await this.send({ path: "/api/statuses", body: new TextEncoder().encode(JSON.stringify({ ids })), contentType: "application/json" });
+      const body = new TextEncoder().encode(JSON.stringify({ ids }));
+      const list2 = await this.send({ path: "/api/statuses", body, contentType: "application/json", signal });
       const entries = list2.list("statuses");
       if (entries.length === 0 || entries.length > ids.length) {
         throw list2.wrong(`1 to ${ids.length} statuses are wanted`);
@@ -8363,7 +8377,7 @@ var StatusLists = class {
     } catch (error) {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && lackingStatuses.includes(error.context.status)) {
         this.lackingUntil = clock.now() + lackingRest;
-      } else {
+      } else if (!signal.aborted) {
         this.failAll(error);
       }
     }
@@ -8478,7 +8492,8 @@ var Nodes = class {
    * next node is asked. A status such as 404 says nothing against the node, and is thrown if no other node knows better.
    */
   async ask(question, read) {
-    const isDown = ({ lists }) => lists.lacksRoute && lists.joins(question);
+    const now = this.settings.clock.now();
+    const isDown = ({ lists, restsUntil }) => restsUntil > now || lists.lacksRoute && lists.joins(question);
     const later = (n) => n.address === question.first ? 0 : 1 + Number(isDown(n));
     const asked = this.usable().filter((n) => !question.only || n.address === question.only);
     return this.withinLimits(asked.sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {

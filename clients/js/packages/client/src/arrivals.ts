@@ -17,7 +17,7 @@ export interface Expected {
   readonly memo: string | undefined;
   /** It also ends with a payment that has not settled. */
   readonly takesUnsettled: boolean;
-  /** The payments with its memo that have appeared since its last pause. */
+  /** The first few payments with its memo that have appeared since its last pause. Its own search finds any others. */
   readonly hints: Set<IntentId>;
   /** It is set during a pause. */
   wake?: (() => void) | undefined;
@@ -59,9 +59,8 @@ export class Arrivals {
       this.watching?.abort();
       this.watching = undefined;
       this.waits.forEach(({ wake }) => wake?.());
-    }
-    if (this.waits.size === 0) {
-      this.payees.clear();
+      const awaited = [...this.waits].map(({ to }) => to);
+      this.payees.forEach((_, to) => awaited.includes(to) || this.payees.delete(to));
     }
   }
 
@@ -131,7 +130,8 @@ export class Arrivals {
     Object.assign(payee, { height: newest, rows });
 
     for (const wait of [...this.waits].filter((w) => w.to === to)) {
-      fresh.get(wait.memo)?.filter(({ isSettled }) => isSettled || wait.takesUnsettled).forEach(({ id }) => wait.hints.add(id));
+      fresh.get(wait.memo)?.filter(({ isSettled }) => isSettled || wait.takesUnsettled)
+        .forEach(({ id }) => wait.hints.size < few && wait.hints.add(id));
       if (wait.hints.size > 0) {
         wait.wake?.();
       }

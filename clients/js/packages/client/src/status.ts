@@ -14,7 +14,7 @@ import { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
 import { describeWait, readProgress } from './progress.js';
 import type { Progress } from './progress.js';
-import { throwIfAborted } from './signals.js';
+import { anySignal, throwIfAborted } from './signals.js';
 import { unreadableIn } from './unreadable.js';
 import type { Unreadable } from './unreadable.js';
 
@@ -150,7 +150,11 @@ async function bestStatus(
   }
 
   const askAll = async (): Promise<IntentStatus[]> => {
-    const answers = await nodes.askAll(question, read, (s) => s.state === 'settled').catch(() => []);
+    // Once one node has a proof, the lookups of a crowd must not stay in the queue of a slow one.
+    const ended = new AbortController();
+    const asked = question.isPatient ? { ...question, signal: anySignal(question.signal, ended.signal) } : question;
+    const answers = await nodes.askAll(asked, read, (s) => s.state === 'settled').catch(() => []);
+    ended.abort();
     throwIfAborted(question.signal);
     return [...new Map([first, ...answers.map((a) => a.answer)].map((s) => [s.node, s])).values(), ...(isProven(first) ? [first] : [])];
   };

@@ -61,6 +61,9 @@ async function expand(list: Answer, value: unknown, path: string): Promise<Answe
 export class StatusLists {
   private queue: Lookup[] = [];
   private singles = 0;
+  private callers = 0;
+  // It ends the request for a list when the last caller has given up.
+  private left: AbortController | undefined;
   private isRunning = false;
   private lackingUntil = 0;
 
@@ -92,7 +95,9 @@ export class StatusLists {
     if (!this.isRunning) {
       void this.run();
     }
-    return abortable(answer, signal);
+    const result = abortable(answer, signal);
+    this.callers++;
+    return result.finally(() => --this.callers === 0 && this.left?.abort());
   }
 
   private async run(): Promise<void> {
@@ -138,8 +143,10 @@ export class StatusLists {
       return 0;
     }
 
+    const { signal } = this.left = new AbortController();
     try {
-      const list = await this.send({ path: '/api/statuses', body: new TextEncoder().encode(JSON.stringify({ ids })), contentType: 'application/json' });
+      const body = new TextEncoder().encode(JSON.stringify({ ids }));
+      const list = await this.send({ path: '/api/statuses', body, contentType: 'application/json', signal });
       const entries = list.list('statuses');
       if (entries.length === 0 || entries.length > ids.length) {
         throw list.wrong(`1 to ${ids.length} statuses are wanted`);
@@ -153,7 +160,7 @@ export class StatusLists {
     } catch (error) {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && lackingStatuses.includes(error.context.status)) {
         this.lackingUntil = clock.now() + lackingRest;
-      } else {
+      } else if (!signal.aborted) {
         this.failAll(error);
       }
     }

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { PARADOX_ERROR__CLIENT__DROPPED } from '@phantom-paradox/core';
 
+import { Arrivals } from '../dist/arrivals.js';
 import { FakeNode, batchOf, file, json, mint, problem, receiptsOf, signerOf } from './fake.js';
 import { inVirtualTime } from './lives/time.js';
 
@@ -216,4 +217,103 @@ test('a caller that pays one by one is not held up by the waits of others', () =
   assert.ok(clock.now() - began < 1000, `want 30 payments within 1,000 ms, got ${clock.now() - began}`);
   stop.abort();
   await waits;
+}));
+
+/** Starts waits for requests that are never paid, and returns the function that ends them. */
+function waitInVain (client, length) {
+  const stop = new AbortController();
+  const wait = (_, k) => client.waitForPayment({ to: shop, mint: mint.symbol, reference: `unpaid ${k}` }, { signal: stop.signal });
+  const waits = Promise.allSettled(Array.from({ length }, wait));
+  return () => { stop.abort(); return waits; };
+}
+
+test("a payment from before a request's `since` does not pay it through the shared history", () => inVirtualTime(async (clock) => {
+  const { node, client, payAll } = stage(clock);
+  node.settleAll(await payAll(1), 3);
+  const { time } = (await client.status(node.rows[0].id)).accepted.header;
+  const { wallet } = node;
+  node.wallet = () => (node.requests.at(-1).includes('memo=') ? json({ history: [] }) : wallet.call(node));
+
+  const end = waitInVain(client, 5);
+  const request = { to: shop, mint: mint.symbol, reference: 'order 0', since: new Date((Number(time) + 3600) * 1000) };
+  await assert.rejects(client.waitForPayment(request, { signal: clock.timeout(3000) }), { name: 'TimeoutError' });
+  await end();
+}));
+
+test('a wait keeps the news of its payment through an outage', () => inVirtualTime(async (clock) => {
+  const { node, client, payAll } = stage(clock);
+  const ids = await payAll(1);
+  const end = waitInVain(client, 60);
+  const paid = client.waitForPayment({ to: shop, mint: mint.symbol, reference: 'order 0' }, { signal: clock.timeout(8000) });
+  await clock.sleep(1000);
+
+  const { wallet } = node;
+  node.settleAll(ids, 3);
+  node.status = () => problem(503, 'busy');
+  node.wallet = () => (node.requests.at(-1).includes('memo=') ? problem(503, 'busy') : wallet.call(node));
+  await clock.sleep(2000);
+  delete node.status;
+
+  assert.equal((await paid).id, ids[0]);
+  await end();
+}));
+
+test('a wait looks only at a few of the rows with its memo before it searches', () => inVirtualTime(async (clock) => {
+  const { node, client, payAll } = stage(clock);
+  const history = (await payAll(20)).map((id) => ({ id, state: 'settled', memo: 'unpaid 0' }));
+  node.wallet = () => json({ history });
+  node.requests.length = 0;
+
+  const end = waitInVain(client, 5);
+  await clock.sleep(2000);
+  await end();
+  assert.deepEqual([node.count(/intents\//), node.count(/statuses/)], [4, 0]);
+}));
+
+test('a payee is forgotten with its last wait, although another wait goes on', () => inVirtualTime(async (clock) => {
+  const arrivals = new Arrivals({ clock });
+  const [long, short] = [{ to: shop }, { to: alice.address }];
+  arrivals.add(long);
+  arrivals.add(short);
+  arrivals.remove(short);
+  assert.deepEqual([...arrivals.payees.keys()], [shop]);
+}));
+
+test('the request for a list ends with its last caller', () => inVirtualTime(async (clock) => {
+  const { node, client, payAll } = stage(clock);
+  const ids = await payAll(8);
+  const { handle } = node;
+  let open = 0;
+  node.handle = (path, { signal }) => { open++; return clock.sleep(9000, signal).finally(() => open--); };
+  await Promise.allSettled(ids.map((id) => client.waitFor(id, 'settled', { signal: clock.timeout(1000) })));
+  await clock.sleep(1);
+  assert.equal(open, 0, 'open requests');
+
+  node.handle = handle;
+  assert.equal((await Promise.all(ids.map((id) => client.status(id)))).length, 8);
+}));
+
+test('waits that have ended leave no lookups behind at a node without the route', () => inVirtualTime(async (clock) => {
+  const { nodes: [behind, , old], client, payAll } = stage(clock, 3);
+  const ids = await payAll(40);
+  behind.states = new Map();
+  old.alter = () => problem(404, 'not_found');
+  old.settleAll(ids, 3);
+
+  await Promise.all(ids.map((id) => client.waitFor(id, 'settled')));
+  await clock.sleep(10);
+  old.requests.length = 0;
+  await clock.sleep(5000);
+  assert.deepEqual(old.requests, []);
+}));
+
+test('a node without the route is still asked before one that has just failed', () => inVirtualTime(async (clock) => {
+  const { nodes: [old, down], client, payAll } = stage(clock, 2);
+  const ids = await payAll(12);
+  old.alter = () => problem(404, 'not_found');
+  down.alter = () => problem(503, 'busy');
+  old.settleAll(ids, 3);
+
+  for (let k = 0; k < 3; k++) await Promise.all(ids.map((id) => client.waitFor(id, 'settled')));
+  assert.equal(down.count(/statuses/), 1);
 }));
