@@ -53,7 +53,10 @@ type layout struct {
 
 // wide is for screens and documents.
 func wide() layout {
-	return layout{width: 1200, height: 764, margin: 48, text: 1, columnTop: 262, columnHeight: 452, slot: 19, grossLeft: 198, grossRight: 506, netLeft: 866, netRight: 1000}
+	return layout{
+		width: 1200, height: 764, margin: 48, text: 1, columnTop: 262, columnHeight: 452, slot: 19,
+		grossLeft: 198, grossRight: 486, netLeft: 884, netRight: 1000,
+	}
 }
 
 // narrow is for phones, which show it at about 0.6 of its size.
