@@ -769,7 +769,7 @@ test('a payment beyond the balance is warned of, waits, and can be cancelled lik
   await row.scrollIntoViewIfNeeded();
   await picture(page, 'waits');
   await row.getByRole('button', { name: 'Cancel' }).click();
-  await saw(page, /Cancelled: Pay 1250/);
+  await saw(page, /Cancelled: Pay 1,250/);
   await press(page, 'Pay');
   await saw(page, /Paid 0.1 TUSD/);
   await picture(page, 'paid');

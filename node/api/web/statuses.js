@@ -1,8 +1,8 @@
 // What has become of a payment, an offer or a budget, in a customer's words. The client's own sentences are for
 // programmers, so the page uses them only for the rare causes that have no sentence here.
-import { client } from "./network.js";
+import { client, money } from "./network.js";
 import { feeHasChanged } from "./notice.js";
-import { describeStatus } from "./paradox.js";
+import { describeStatus, findMint } from "./paradox.js";
 
 /** @import { IntentStatus } from "./paradox.js" */
 
@@ -39,10 +39,15 @@ function explainConfirmed({ intent }) {
  * @param {Extract<IntentStatus, { state: "pending" }>} status
  */
 function explainPending({ why, intent, progress }) {
-  if (why === undefined) return progress?.funds || progress?.next === "buyer" ? undefined : isOnItsWay;
-  if (why.blockedBy !== undefined) {
+  if (why?.blockedBy !== undefined) {
     return "It waits behind an earlier payment that your balance does not cover. Cancel that one, or deposit more.";
   }
+  if (progress?.funds && !why?.stalled && findMint(client.network, progress.funds.mint)) {
+    const { mint, needs, has } = progress.funds;
+    const lack = `it needs ${money(needs, mint)}, and the wallet can spend ${money(has, mint)}`;
+    return `The money is not there yet: ${lack}. It waits for a deposit or a payment until it expires.`;
+  }
+  if (why === undefined) return progress?.next === "buyer" ? undefined : isOnItsWay;
   if (intent?.kind === "ask") return undefined;
   if (why.code !== "deferred") return why.stalled && !why.code.includes("ask") ? undefined : waits[why.code];
   return intent?.kind === "revoke" ? "It takes effect with the next settlement." : isOnItsWay;
