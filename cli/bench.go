@@ -17,7 +17,6 @@ import (
 	"github.com/phantom-paradox/paradox/chain/svm/settlementbench"
 	"github.com/phantom-paradox/paradox/netting/bench"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/consensus/roundbench"
 	"github.com/phantom-paradox/paradox/program"
 	"github.com/phantom-paradox/paradox/sheets/nettingrun"
 )
@@ -70,7 +69,6 @@ func (n nettingRunCmd) Run(ctx context.Context, a *app) error {
 type benchCmd struct {
 	Netting    benchNettingCmd    `cmd:"" help:"Measure netting on this machine."`
 	Settlement benchSettlementCmd `cmd:"" help:"Calculate what settling costs, or --measure it."`
-	Rounds     benchRoundsCmd     `cmd:"" help:"Measure the time and traffic of decisions."`
 	Load       benchLoadCmd       `cmd:"" help:"Measure latency at a fixed rate of payments to a running testnet."`
 }
 
@@ -80,48 +78,6 @@ type benchNettingCmd struct {
 
 func (b benchNettingCmd) Run(ctx context.Context, a *app) error {
 	return bench.Bench(ctx, bench.BenchArgs{MaxMoves: b.MaxMoves, JSON: a.json}, a.out)
-}
-
-type benchRoundsCmd struct {
-	Members []int  `default:"4,7,10,21" help:"Sizes of the committees."`
-	Heights int    `default:"200" help:"Heights to measure for each size."`
-	Losses  int    `default:"3" help:"Heights whose leader is silent; each takes its timer of 6 seconds."`
-	Dir     string `help:"Directory for vote logs, on the node's disk; default: a temporary one." placeholder:"DIR"`
-}
-
-func (benchRoundsCmd) Help() string {
-	return `Committees of real libp2p hosts on loopback decide empty heights, with vote logs synced to disk. It reports
-the time from the start of a round until every member has the decision, the messages sent, and the cost of a silent
-leader. All members share this machine; a wider network adds its latency for each message delay.`
-}
-
-func (b benchRoundsCmd) Run(ctx context.Context, a *app) (err error) {
-	for _, n := range b.Members {
-		if n < 1 || n > network.MaxMembers {
-			return badInput("--members %d: a committee has 1 to %d", n, network.MaxMembers)
-		}
-	}
-
-	if len(b.Members) == 0 || b.Heights < 1 || b.Losses < 0 {
-		return badInput("--members and --heights: name at least one")
-	}
-
-	dir, err := os.MkdirTemp(b.Dir, "paradox-bench-")
-	if err != nil {
-		return badInput("--dir: %w", err)
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	options := roundbench.Options{Members: b.Members, Heights: b.Heights, Losses: b.Losses, Dir: dir}
-	r, err := roundbench.Measure(ctx, options, func(s roundbench.Size) {
-		if a.tty && !a.json {
-			fmt.Fprintf(a.err, "%d members are measured\n", s.Members)
-		}
-	})
-	if err != nil {
-		return err
-	}
-
-	return a.print(r, func(w io.Writer) { r.Text(w) })
 }
 
 type benchSettlementCmd struct {

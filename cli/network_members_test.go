@@ -112,7 +112,6 @@ func TestOperatorsApproveChanges(t *testing.T) {
 	s.expect(2, "at most", "network", "remove", "mine", "--home", home, "--node", api, "--for", "9999h")
 	s.in = strings.Replace(request, `"name":"m9"`, `"name":"m8"`, 1)
 	s.expect(2, "has not signed", "network", "admit", "-", "--home", home, "--node", api)
-	s.expect(2, "1 to 21", "bench", "rounds", "--members", "22")
 	s.expect(2, `--name is "a b"; use 1-32 of`, "network", "join", "--home", candidate, "--name", "a b")
 	s.expect(2, "--weight 0", "network", "admit", "-", "--home", home, "--node", api, "--weight", "0")
 	s.expect(2, "paradox network join", "network", "admit", filepath.Join(s.home, "none.json"), "--home", home, "--node", api)

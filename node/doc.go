@@ -9,6 +9,6 @@
 //	return errors.Join(n.Run(ctx), n.Close())
 //
 // graph.go builds the parts in order. They are the packages below this one, except setup and doctor,
-// which stand above it, and the tools move and roundbench (docs/architecture.md). A node has no
+// which stand above it, and the tool move (docs/architecture.md). A node has no
 // package-level state, so many can run in one process.
 package node

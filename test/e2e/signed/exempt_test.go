@@ -45,7 +45,6 @@ var exempt = map[string]string{
 	`agreement/(agreementtest|sim)\.\w+`:           forTests,
 	`chain/localnet(/bank)?\.\w+`:                  forTests,
 	`test/sim/enginesim\.\w+`:                      forTests,
-	`node/consensus/roundbench\.\w+`:               forTests,
 	`(cmd/release|testnet/tour|tools/peer)\.\w+`:   forTests,
 }
 
