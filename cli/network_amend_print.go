@@ -38,13 +38,8 @@ func printUpgrades(w io.Writer, rows []rulechange.Row) {
 		"or it stops at that height.")
 
 	if slices.ContainsFunc(rows, func(row rulechange.Row) bool { return row.ReachesPrograms }) {
-		fmt.Fprintln(w, "Programs that are paid should upgrade their clients first, "+
-			"or a payment under the new rules can stop them.")
-	}
-
-	if adoptsVersion(rows, network.StandingVersion) {
-		fmt.Fprintln(w, "Clients of 0.11.0 do not see standing sessions. "+
-			"Their x402 payers sign nothing with such a key, and their x402 sellers refuse its payments.")
+		fmt.Fprintln(w, "Programs that receive payments should upgrade their clients first, "+
+			"because an old client can fail on a payment under the new rules.")
 	}
 
 	if adoptsVersion(rows, network.SplitVersion) {

@@ -129,26 +129,6 @@ func (c *cluster) payInEuro(from, to *testWallet) *intent.Signed {
 	return c.sign(from, intent.Intent{Kind: intent.Pay, To: &to.Public, Mint: &mint, Amount: 20_000, Fee: 20})
 }
 
-// wantSchemaRaised checks whether a release that knows only the first schema can open a stopped node's state.
-func (c *cluster) wantSchemaRaised(i int, want bool) {
-	c.t.Helper()
-
-	store, err := storage.Open(c.config(i, false).Settings.DataDir(), storage.Options{})
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	defer store.Close()
-
-	states, _, err := snapshot.OpenState(store)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-
-	if _, err := store.Bucket(states.Name()); errors.Is(err, storage.ErrNewer) != want {
-		c.t.Errorf("node %d with schema 1: got %v, want a refusal to be %t", i, err, want)
-	}
-}
-
 func TestACommitteeAdoptsLimitsAndAMint(t *testing.T) {
 	for _, window := range []time.Duration{0, time.Second} {
 		t.Run(fmt.Sprint("window of ", window), func(t *testing.T) {
@@ -236,9 +216,6 @@ func TestAWaitingAmendmentHasItsOwnListAndCanBeWithdrawn(t *testing.T) {
 	if err != nil || len(answer.PendingAmendments) != 0 {
 		t.Errorf("got %+v, %v, want no waiting amendment", answer, err)
 	}
-
-	c.halt(0)
-	c.wantSchemaRaised(0, false)
 }
 
 func TestAMemberApprovesOnlyRulesUnderWhichItCouldStart(t *testing.T) {
@@ -322,8 +299,6 @@ func TestTheStartAfterAnAdoptionNeverGivesUp(t *testing.T) {
 	isBroken.Store(false)
 	c.amendedAt(urls, 1)
 	c.moves(0, payer, payee)
-	c.halt(0)
-	c.wantSchemaRaised(0, true)
 }
 
 func TestANodeTakesAmendmentsWithAPeersStateOrASnapshot(t *testing.T) {
@@ -356,11 +331,6 @@ func TestANodeTakesAmendmentsWithAPeersStateOrASnapshot(t *testing.T) {
 		}
 
 		c.settled(c.take(i, c.sign(payer, intent.Intent{Kind: intent.Pay, To: &payee.Public, Mint: &euro().Mint, Amount: 5})))
-	}
-
-	for _, i := range []int{1, 2} {
-		c.halt(i)
-		c.wantSchemaRaised(i, true)
 	}
 }
 

@@ -112,7 +112,7 @@ func TestAMoveKnowsTheDutiesThatOnlyTheNodeWasGiven(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		_, _, err := move.In(&config.Config{Home: t.TempDir()}, c.file, &file, someWords)
+		_, _, err := new(move.Options).In(&config.Config{Home: t.TempDir()}, c.file, &file, someWords)
 		if !errors.Is(err, duties.ErrLacking) {
 			t.Errorf("%s: got %v, want %v", state, err, duties.ErrLacking)
 		}
@@ -184,7 +184,7 @@ func TestAMoveRefusesWhatWouldDoHarm(t *testing.T) {
 	}
 
 	home := &config.Config{Home: t.TempDir()}
-	if _, _, err := move.In(home, c.file, bytes.NewReader(file.Bytes()), someWords); !errors.Is(err, ledger.ErrSnapshot) {
+	if _, _, err := new(move.Options).In(home, c.file, bytes.NewReader(file.Bytes()), someWords); !errors.Is(err, ledger.ErrSnapshot) {
 		t.Errorf("a state that its certificate does not sign: got %v, want %v", err, ledger.ErrSnapshot)
 	}
 
@@ -196,7 +196,7 @@ func TestAMoveRefusesWhatWouldDoHarm(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if _, _, err := move.In(old, c.file, &file, someWords); !errors.Is(err, usererr.Input) {
+	if _, _, err := new(move.Options).In(old, c.file, &file, someWords); !errors.Is(err, usererr.Input) {
 		t.Errorf("a home with the data of a node: got %v, want %v", err, usererr.Input)
 	}
 }

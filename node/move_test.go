@@ -85,7 +85,7 @@ func TestAMemberMovesToAnotherHome(t *testing.T) {
 	text := file.Bytes()
 	wrong := func(string) (string, error) { return "other words", nil }
 	unended := io.MultiReader(bytes.NewReader(text), iotest.ErrReader(errors.New("it waits for the end of input")))
-	if _, _, err := move.In(volume, c.file, unended, wrong); !errors.Is(err, keys.ErrPassphrase) {
+	if _, _, err := new(move.Options).In(volume, c.file, unended, wrong); !errors.Is(err, keys.ErrPassphrase) {
 		t.Errorf("another passphrase: got %v, want %v", err, keys.ErrPassphrase)
 	}
 
@@ -93,7 +93,7 @@ func TestAMemberMovesToAnotherHome(t *testing.T) {
 	line, sender := io.Pipe()
 	broken := make(chan error, 1)
 	go func() {
-		_, _, err := move.In(volume, c.file, line, func(string) (string, error) { return "some words", nil })
+		_, _, err := new(move.Options).In(volume, c.file, line, func(string) (string, error) { return "some words", nil })
 		broken <- errors.Join(err, line.Close())
 	}()
 	defer func() {
@@ -109,7 +109,7 @@ func TestAMemberMovesToAnotherHome(t *testing.T) {
 		}
 	}
 
-	k, _, err := move.In(volume, c.file, bytes.NewReader(text), func(string) (string, error) { return "some words", nil })
+	k, _, err := new(move.Options).In(volume, c.file, bytes.NewReader(text), func(string) (string, error) { return "some words", nil })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -127,7 +127,7 @@ func TestAMemberOfASmallCommitteeMoves(t *testing.T) {
 
 			cfg := c.config(0, false)
 			cfg.Settings.Home = filepath.Join(t.TempDir(), "volume")
-			_, _, err := move.In(cfg.Settings, c.file, &file, func(string) (string, error) { return "words", nil })
+			_, _, err := new(move.Options).In(cfg.Settings, c.file, &file, func(string) (string, error) { return "words", nil })
 			if err == nil {
 				err = c.startConfig(0, cfg)
 			}

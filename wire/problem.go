@@ -61,7 +61,6 @@ var (
 	// ErrSearching is the ErrNotReady of a node that is searching the vault for an entry. The next request continues.
 	ErrSearching = fmt.Errorf("%w", ErrNotReady)
 	// ErrBusy is the ErrNotReady of a read that has waited too long behind those of others. It can be repeated at once.
-	// The command line of 0.10.0 asks again on these words.
 	ErrBusy = fmt.Errorf("%w: it is busy with other long reads", ErrNotReady)
 	// ErrBadCursor means that `after` is not the `next` of any page.
 	ErrBadCursor = errors.New("the cursor is not valid")

@@ -48,8 +48,7 @@ func TestOtherCallersReadsHideNoPaidInvoice(t *testing.T) {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(http.StatusServiceUnavailable)
 		json.NewEncoder(w).Encode(client.Problem{
-			StatusCode: http.StatusServiceUnavailable, Code: "not_ready",
-			Detail: "the node is not ready: it is busy with other long reads",
+			StatusCode: http.StatusServiceUnavailable, Code: "not_ready", Reason: "busy",
 		})
 	}), paid.Paid)
 }

@@ -30,9 +30,8 @@ const (
 	// syncWait is how long a plan waits for a node that is catching up, and syncPoll how often it asks.
 	syncWait = 10 * time.Second
 	syncPoll = 500 * time.Millisecond
-	// busyDetail ends the answer of a node in which a request has waited too long behind those of others.
-	busyDetail = "it is busy with other long reads"
-	// pageTime exceeds the 20 seconds of that wait, and maxBusyAnswers bounds how often one page is asked for.
+	// pageTime exceeds the 20 seconds for which a busy node lets a request wait, and maxBusyAnswers bounds how often
+	// one page is asked for.
 	pageTime       = 30 * time.Second
 	maxBusyAnswers = 100
 )
@@ -211,7 +210,7 @@ func (f *Facts) page(ctx context.Context, limit int, after string, timeout time.
 func isBusy(err error) bool {
 	p, ok := errors.AsType[*client.Problem](err)
 
-	return ok && (p.StatusCode == http.StatusTooManyRequests || strings.HasSuffix(p.Detail, busyDetail))
+	return ok && (p.StatusCode == http.StatusTooManyRequests || p.Reason == wire.ReasonBusy)
 }
 
 // list notes the payments among entries of the history, and reports whether a new one is from elsewhere.

@@ -66,7 +66,7 @@ func BenchmarkMove(b *testing.B) {
 				sure(file.Seek(0, io.SeekStart))
 
 				b.ReportMetric(peakMemory(func() {
-					_, _, err := In(home, f, bufio.NewReader(file), words)
+					_, _, err := new(Options).In(home, f, bufio.NewReader(file), words)
 					sure(0, err)
 				}), "in-MB")
 

@@ -66,10 +66,10 @@ func TestAMoveStopsForEachSettingThatTheNewHomeLacks(t *testing.T) {
 		}
 
 		home := plainHome(t)
-		_, _, err := In(home, f, bytes.NewReader(file.Bytes()), words)
+		_, _, err := new(Options).In(home, f, bytes.NewReader(file.Bytes()), words)
 		wantStopped(t, home, err, lacking)
 
-		if _, _, err := In(plainHome(t, strings.Fields(variables)...), f, &file, words); err != nil {
+		if _, _, err := new(Options).In(plainHome(t, strings.Fields(variables)...), f, &file, words); err != nil {
 			t.Errorf("%s: got %v, want a home with the same settings to take the file", lacking, err)
 		}
 	}
@@ -90,15 +90,15 @@ func TestTheContentShowsTheDutiesOfAnEarlierRelease(t *testing.T) {
 	sure(0, Out(t.Context(), old, f, quickSealing, &listed))
 
 	home := plainHome(t)
-	_, _, err := In(home, f, bytes.NewReader(listed.Bytes()), words)
+	_, _, err := new(Options).In(home, f, bytes.NewReader(listed.Bytes()), words)
 	wantStopped(t, home, err, "history.archive, ipfs.pinning, webhook.url")
 
 	unlisted := withHeader(t, listed.Bytes(), func(h *movefile.Header) { h.Duties = nil })
-	_, _, err = In(home, f, bytes.NewReader(unlisted), words)
+	_, _, err = new(Options).In(home, f, bytes.NewReader(unlisted), words)
 	wantStopped(t, home, err, "webhook.url")
 
 	home.Webhook.URL = "https://shop.example"
-	_, _, err = In(home, f, bytes.NewReader(unlisted), words)
+	_, _, err = new(Options).In(home, f, bytes.NewReader(unlisted), words)
 	wantStopped(t, home, err, "history.archive, ipfs.pinning")
 
 	_, _, err = Options{WithoutDuties: true}.In(home, f, bytes.NewReader(unlisted), words)
@@ -118,7 +118,7 @@ func TestTheNotesOnCataloguesMove(t *testing.T) {
 	sure(0, OutWithoutHistory(t.Context(), old, f, quickSealing, &file))
 
 	home := newHome(t)
-	_, _, err := In(home, f, &file, words)
+	_, _, err := new(Options).In(home, f, &file, words)
 	sure(0, err)
 
 	if got, err := os.ReadFile(movefile.CataloguePath(home)); string(got) != notes {

@@ -115,7 +115,7 @@ func TestAHistoryThatDoesNotFitCanStayBehind(t *testing.T) {
 
 	huge := withHeader(t, file, func(h *movefile.Header) { h.Bytes = 1 << 60 })
 
-	_, _, err := In(home, f, bytes.NewReader(huge), words)
+	_, _, err := new(Options).In(home, f, bytes.NewReader(huge), words)
 	if !errors.Is(err, ErrNoRoom) || !strings.Contains(err.Error(), "--without-history") {
 		t.Fatalf("got %v, want %v and the offer", err, ErrNoRoom)
 	}
@@ -135,7 +135,7 @@ func TestAMoveThatBreaksOffAnywhereCanBeRepeated(t *testing.T) {
 
 	for _, end := range []int{100, 1200, 1500, len(file) / 2, len(file) - 1} {
 		for _, rest := range []error{io.EOF, io.ErrClosedPipe} {
-			_, _, err := In(home, f, io.MultiReader(bytes.NewReader(file[:end]), iotest.ErrReader(rest)), words)
+			_, _, err := new(Options).In(home, f, io.MultiReader(bytes.NewReader(file[:end]), iotest.ErrReader(rest)), words)
 			if left := sure(filepath.Glob(filepath.Join(home.Home, "*", "*"))); err == nil || len(left) > 0 {
 				t.Fatalf("%v after %d bytes: got %v and %q, want an error, and neither keys nor data", rest, end, err, left)
 			}
@@ -145,7 +145,7 @@ func TestAMoveThatBreaksOffAnywhereCanBeRepeated(t *testing.T) {
 	for range 2 { // The first is killed before its last step.
 		sure(0, os.RemoveAll(home.KeyDir()))
 
-		_, _, err := In(home, f, bytes.NewReader(file), words)
+		_, _, err := new(Options).In(home, f, bytes.NewReader(file), words)
 		sure(0, err)
 		wantArrived(t, home, true)
 	}
@@ -162,7 +162,7 @@ func TestAFileWithoutTheHistoryIsSmall(t *testing.T) {
 	}
 
 	home := newHome(t)
-	_, _, err := In(home, f, &file, words)
+	_, _, err := new(Options).In(home, f, &file, words)
 	sure(0, err)
 	wantArrived(t, home, false)
 }
@@ -171,7 +171,7 @@ func TestAFileOfAnotherNetworkIsRefused(t *testing.T) {
 	file, _ := fileOfHome(t, 0)
 	other, _ := consensustest.NewNetwork(t, 2, func(*network.File) {})
 
-	if _, _, err := In(newHome(t), other, bytes.NewReader(file), words); !errors.Is(err, usererr.Input) {
+	if _, _, err := new(Options).In(newHome(t), other, bytes.NewReader(file), words); !errors.Is(err, usererr.Input) {
 		t.Errorf("got %v, want %v", err, usererr.Input)
 	}
 }

@@ -57,7 +57,7 @@ func TestAMoveFollowsTheLinksOfBothHomes(t *testing.T) {
 				sure(0, os.Mkdir(target, 0o700))
 			}
 
-			_, _, err := In(home, f, &file, words)
+			_, _, err := new(Options).In(home, f, &file, words)
 			sure(0, err)
 			wantArrived(t, home, true)
 
@@ -81,7 +81,7 @@ func TestALinkWithoutATargetStopsAMove(t *testing.T) {
 		targets := []string{link(t, old, name), link(t, home, name)}
 		_ = os.Rename(targets[0], targets[0]+".away") // The old home has no catalogues.
 
-		_, _, errIn := In(home, f, bytes.NewReader(file), words)
+		_, _, errIn := new(Options).In(home, f, bytes.NewReader(file), words)
 		for i, err := range []error{Out(t.Context(), old, f, quickSealing, new(bytes.Buffer)), errIn} {
 			if _, missing := os.Lstat(targets[i]); !errors.Is(err, symlink.ErrDangling) || missing == nil {
 				t.Errorf("%s: got %v and a target: %t, want a refusal and none", name, err, missing == nil)

@@ -69,7 +69,7 @@ func TestNoPrefixOfAFileMovesIn(t *testing.T) {
 			}
 		}
 
-		if _, _, err := In(home, s.network, bytes.NewReader(s.file), words); err != nil {
+		if _, _, err := new(Options).In(home, s.network, bytes.NewReader(s.file), words); err != nil {
 			t.Errorf("%s: got %v, want the whole file to move in", name, err)
 		}
 	}

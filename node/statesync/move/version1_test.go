@@ -16,7 +16,7 @@ func TestAFileOfVersion1BringsItsOpenHeight(t *testing.T) {
 	f := sure(network.Parse(sure(os.ReadFile("testdata/network.json"))))
 	home := newHome(t)
 
-	_, info, err := In(home, f, bytes.NewReader(sure(os.ReadFile("testdata/version1.move"))), words)
+	_, info, err := new(Options).In(home, f, bytes.NewReader(sure(os.ReadFile("testdata/version1.move"))), words)
 	if err != nil || info.Height != 1 {
 		t.Fatalf("got %+v, %v, want the state of height 1", info, err)
 	}

@@ -218,9 +218,7 @@ func fill(store *storage.Store, states *storage.Bucket, recs *records.Store, f *
 	if err != nil {
 		return nil, err
 	}
-	s.store = store
-	s.states = states
-	return &s.Info, s.finish(recs)
+	return &s.Info, recs.FinishImport(s.epochs, s.cert, states.Name())
 }
 
 // A Stream is an input that may stay open after the snapshot, such as a shell into a container. An
@@ -270,7 +268,7 @@ func read(f *network.File, r io.Reader, to ledger.WritableStore) (*Staged, error
 	if err != nil {
 		return nil, err
 	}
-	return &Staged{Info: *newInfo(f, h, cert, count.n), file: f, epochs: epochs, cert: cert}, nil
+	return &Staged{Info: *newInfo(f, h, cert, count.n), epochs: epochs, cert: cert}, nil
 }
 
 // clearState empties a state's bucket. It is done in steps, since a state can be larger than the memory for one write.

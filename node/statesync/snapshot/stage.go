@@ -8,7 +8,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
@@ -18,7 +17,6 @@ import (
 // A Staged state is a snapshot that is imported and verified, and not yet the node's state.
 type Staged struct {
 	Info
-	file   *network.File
 	store  *storage.Store
 	states *storage.Bucket
 	epochs ledger.Epochs
@@ -83,22 +81,10 @@ func (s *Staged) Commit() (*storage.Bucket, *ledger.Certificate, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := s.finish(recs); err != nil {
+	if err := recs.FinishImport(s.epochs, s.cert, s.states.Name()); err != nil {
 		return nil, nil, fmt.Errorf("taking over the state of height %d: %w", s.Height, err)
 	}
 	return s.states, s.cert, nil
-}
-
-// finish names the state's bucket in the records.
-func (s *Staged) finish(recs *records.Store) error {
-	state, err := s.State(s.file)
-	if err == nil && len(state.File().Amendments) > 0 {
-		err = MarkAmended(s.store, s.states)
-	}
-	if err != nil {
-		return err
-	}
-	return recs.FinishImport(s.epochs, s.cert, s.states.Name())
 }
 
 // Settled returns the settled state of a node. Only its engine may change it meanwhile.
