@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
 )
 
 // ErrAmended ends an engine whose settled state has other rules than its file. Its node starts again with those.
@@ -24,13 +25,12 @@ func (s *settledState) hasRulesOf(file *network.File) bool {
 // or has taken a state that lists it, so nothing is left for a person to judge.
 func endHaltAtAdoption(c *Config, rules *network.File) error {
 	var (
-		height uint64
-		how    string
+		at  uint64
+		how string
 	)
 
-	// Every release stores these words, with "settled" or "certified".
-	_, err := fmt.Sscanf(c.VoteLog.Halted(), "height %d is %s but this node computes otherwise:", &height, &how)
-	if isOther := err != nil || !rules.AdoptedAt(height); isOther {
+	_, err := fmt.Sscanf(c.VoteLog.Halted(), height.DisagreementFormat, &at, &how)
+	if isOther := err != nil || !rules.AdoptedAt(at); isOther {
 		return nil
 	}
 
@@ -40,7 +40,7 @@ func endHaltAtAdoption(c *Config, rules *network.File) error {
 		return err
 	}
 
-	isOwn := func(ev *agreement.Evidence) bool { return ev.A.From == c.Self && ev.A.Instance.Height >= height }
+	isOwn := func(ev *agreement.Evidence) bool { return ev.A.From == c.Self && ev.A.Instance.Height >= at }
 	if slices.ContainsFunc(evidence, isOwn) {
 		return nil
 	}
@@ -49,7 +49,7 @@ func endHaltAtAdoption(c *Config, rules *network.File) error {
 		return err
 	}
 
-	c.Logger.Warn("this node votes again: it had stopped at an amendment that it now knows", "height", height)
+	c.Logger.Warn("this node votes again: it had stopped at an amendment that it now knows", "height", at)
 
 	return nil
 }

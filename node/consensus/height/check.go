@@ -22,6 +22,11 @@ type proposals struct {
 	stuck error
 }
 
+// DisagreementFormat begins the reason of a halt at a height that this node cannot reproduce. It takes the height and
+// the word "certified" or "settled". These words are stored data: every release has written them to its vote log, and
+// an upgraded node parses them to end the halt. Rewording them would leave that member silent.
+const DisagreementFormat = "height %d is %s but this node computes otherwise:"
+
 // A check is a proposal without a verdict.
 type check struct {
 	agreement.Validate
@@ -169,7 +174,7 @@ func (r *round) postpone(c *check, err error) {
 	if errors.Is(err, verdict.ErrInvalid) {
 		r.stuck = err
 		r.agreement.Silence()
-		r.emit(Halt{Reason: fmt.Sprintf("height %d is certified but this node computes otherwise: %v", r.inst.Height, err)})
+		r.emit(Halt{Reason: fmt.Sprintf(DisagreementFormat+" %v", r.inst.Height, "certified", err)})
 	}
 
 	r.checks = append(r.checks, &check{Validate: c.Validate, held: true})
