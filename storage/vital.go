@@ -9,8 +9,9 @@ import (
 	"strings"
 )
 
-// A vital write that a full volume does not take waits in the name of a file without data blocks: the escaped key, "=",
-// the escaped value, and a suffix. The next Open commits it.
+// A vital write is one that must survive even if the volume is full, such as the record that a member has stopped
+// voting. If the database cannot store it, it is kept in the name of a file, which needs no data block. The name has
+// the escaped key, "=", the escaped value and a suffix. The next Open commits the write to the database.
 const (
 	// waitingSuffix makes Badger refuse the database. So a release that would overlook the write does not start.
 	waitingSuffix = admittedSuffix + ".mem"

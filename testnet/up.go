@@ -194,7 +194,7 @@ func badIntents(err error) error {
 	return &OptionError{"--intents-file", err.Error(), "docs/testnet.md has the fields and an example"}
 }
 
-// A network is a running testnet.
+// running is a testnet that has been started.
 type running struct {
 	o          Options
 	home       string

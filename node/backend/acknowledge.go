@@ -19,7 +19,7 @@ func (be *Backend) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 	return acknowledge(be, func() ([]outcome.Verdict, error) { return be.queries.Submit(ctx, list) })
 }
 
-// Approve records an operator's approval of a change of members.
+// Approve records an operator's approval of a change of members, or of an amendment.
 func (be *Backend) Approve(ctx context.Context, data []byte) (*wire.Approved, error) {
 	return acknowledge(be, func() (*wire.Approved, error) { return be.overviews.Approve(ctx, data) })
 }

@@ -74,6 +74,10 @@ type Record struct {
 }
 
 // A Debt is a row of a list or of a sheet, or the payment of a single command.
+//
+// For example, a list shows invoice INV-7 with a total of 100. The books have a payment of 30 for it, and the list also
+// has an open credit note of 20 that applies to it. Then Invoice is "INV-7", Total is 100, Listed and Unpaid are 70,
+// Credited is 20, and the Transfer is for the remaining 50.
 type Debt struct {
 	Transfer
 	// Reference names the debt's own payment. It is private unless it is also the Memo.
@@ -94,8 +98,9 @@ type Debt struct {
 	OnTopOf []string
 	// Aliases has the serials and ids under which the debt was planned or paid before.
 	Aliases []string
-	// Namesakes has those of payments for a row whose reference is this one's number, or the reverse, and whose own
-	// number is another. That row is the same invoice in the other party's books, or a bill with that order number.
+	// Namesakes has the serials and ids of payments for a row that may be this debt. Such a row has this debt's Number
+	// as its reference, or this debt's reference as its number, but a different number than this debt. It is either
+	// the same invoice in the other party's books, or another bill that quotes this number as its order number.
 	Namesakes []string
 	// Renamed has the serials under which a round may have paid the debt while other names of its list were garbled.
 	Renamed []string

@@ -23,8 +23,11 @@ type quota struct {
 	turns  int // turns counts the endpoints' turns that have ended.
 }
 
-// left returns how many more transactions can be signed now for a height of some chunks. With the reserves that is a
-// full batch for the certificate, each chunk and a rollback, since all but the first of a batch can come too soon.
+// left returns how many more transactions can be signed now for a height with the given number of chunks.
+//
+// The quota allows one full batch of transactions for the certificate, for each chunk and for a rollback, because all
+// but the first transaction of a batch can arrive too early and fail. Part of it is held back for the endpoints that
+// have not had their turn, and it grows slowly with time.
 func (q *quota) left(now time.Time, chunks, sources int, poll time.Duration) int {
 	reserved := reservedShare * max(min(sources-1, reservedTurns)-q.turns, 0)
 	earned := int(now.Sub(q.began) / (quotaPolls * poll))

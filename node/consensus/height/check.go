@@ -30,8 +30,9 @@ const DisagreementFormat = "height %d is %s but this node computes otherwise:"
 // A check is a proposal without a verdict.
 type check struct {
 	agreement.Validate
-	// views wait for the verdict. again has those that propose anew what is being checked as fresh, so that
-	// no clock may condemn it for them.
+	// views are the views that wait for the verdict. again are the views that have re-proposed this proposal while it
+	// was being checked as a fresh one. They are kept apart because only a fresh proposal may be rejected for its
+	// time, so they get a check of their own if this one fails.
 	views, again []uint32
 	// held is set if the host is not working on it: it waits for events of the vault, or for the next try.
 	held bool

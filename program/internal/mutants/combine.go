@@ -35,8 +35,8 @@ func patch(program []byte, number int) ([]byte, error) {
 	return bytes.Replace(program, old, binary.LittleEndian.AppendUint64(nil, uint64(number)), 1), nil
 }
 
-// combine returns a file's text with all of these mutants, by their numbers. An expression that mutants change becomes a choice between them and
-// what it is, by the number in the program.
+// combine returns a file's text with all the given mutants built in, so that the program is compiled only once. Each
+// mutated expression becomes a match on the number of the active mutant, with the original as its default arm.
 func combine(text, choose string, mutants map[int]mutant) string {
 	for _, p := range places(text, mutants) {
 		var arms strings.Builder
@@ -61,7 +61,8 @@ type place struct {
 	numbers  []int
 }
 
-// places returns them from the last to the first, so that replacing one does not move the next.
+// places returns the places that the mutants change, from the end of the text to its start. In that order, replacing
+// one place does not shift the offsets of the next.
 func places(text string, mutants map[int]mutant) (out []place) {
 	for _, number := range slices.Sorted(maps.Keys(mutants)) {
 		m := mutants[number]
