@@ -16,6 +16,9 @@ import (
 
 type budgetCmd struct {
 	Set budgetSetCmd `cmd:"" help:"Give a key a limit that renews, for listed payees, or change it."`
+
+	List   sessionListCmd   `cmd:"" help:"List a wallet's budgets and sessions, as session list does."`
+	Revoke sessionRevokeCmd `cmd:"" help:"End a key's budget and its other sessions, as session revoke does."`
 }
 
 type budgetSetCmd struct {

@@ -76,7 +76,7 @@ func (n *payingNetwork) testBudget(t *testing.T) {
 	n.says(t, 0, []string{"is settled"}, agent.pays("2", "--reference=more", "--wait=settled")...)
 
 	n.must(agent.sets("1", "--life=90d", "--wait=settled")...)
-	n.says(t, 0, []string{"0 TUSD left of 1 TUSD each day"}, "session", "list")
+	n.says(t, 0, []string{"0 TUSD left of 1 TUSD each day"}, "budget", "list")
 
 	if got := agent.budget(); got.Used != 6_006_000 || got.Expires > time.Now().AddDate(0, 0, 91).Unix() {
 		t.Errorf("got %+v, want both payments spent once, and an end in 90 days", got)
@@ -92,7 +92,7 @@ func (n *payingNetwork) testBudget(t *testing.T) {
 	n.says(t, 0, []string{"nothing was sent"},
 		"wallet", "delegate", agent.address, "0", "TUSD", "--for", n.treasury.String())
 
-	n.must("session", "revoke", agent.address, "--wait=settled", "-y")
+	n.must("budget", "revoke", agent.address, "--wait=settled", "-y")
 	n.says(t, 0, []string{"actions: cancel"}, agent.opens("5", "--wait=settled")...)
 	n.says(t, 1, []string{"has an ordinary session", "paradox session revoke"}, agent.sets("1")...)
 }

@@ -11,6 +11,7 @@ import (
 
 type configCmd struct {
 	Show  configShowCmd  `cmd:"" default:"withargs" help:"Show every setting with its value and origin."`
+	Get   configGetCmd   `cmd:"" help:"Print the value of one setting, for use in a script."`
 	Set   configSetCmd   `cmd:"" help:"Write a setting into config.toml."`
 	Unset configUnsetCmd `cmd:"" help:"Remove a setting from config.toml, so that its default applies."`
 }
@@ -51,6 +52,36 @@ func (configShowCmd) Run(a *app, c *config.Loaded) error {
 
 func viewOfSetting(f *config.Field, c *config.Loaded) settingView {
 	return settingView{f.Key, f.Value(&c.Config), c.Origin[f.Key], f.Env, f.Flag, f.Legacy, f.Default, f.Help}
+}
+
+type configGetCmd struct {
+	Home string `help:"The node's home." placeholder:"DIR"`
+	Key  string `arg:"" help:"The setting, such as api.listen."`
+}
+
+func (configGetCmd) Help() string {
+	return `Prints the value without quotes, and a list with one element per line. Secrets are hidden, as in config show.
+For example, the API of a home's node is at http://$(paradox config get api.listen).`
+}
+
+func (g configGetCmd) Run(a *app, c *config.Loaded) error {
+	f, err := config.FieldOf(g.Key)
+	if err != nil {
+		return err
+	}
+
+	view := viewOfSetting(f, c)
+
+	return a.print(view, func(w io.Writer) {
+		list, isList := view.Value.([]string)
+		if !isList {
+			fmt.Fprintln(w, view.Value)
+		}
+
+		for _, element := range list {
+			fmt.Fprintln(w, element)
+		}
+	})
 }
 
 type configSetCmd struct {

@@ -37,7 +37,7 @@ func TestSettingsAsPeopleWriteThem(t *testing.T) {
 			continue
 		}
 
-		if f, _ := settable(c.key); !reflect.DeepEqual(f.Value(&loaded.Config), c.want) {
+		if f, _ := FieldOf(c.key); !reflect.DeepEqual(f.Value(&loaded.Config), c.want) {
 			t.Errorf("%q: got %#v, want %#v", c.text, f.Value(&loaded.Config), c.want)
 		}
 	}

@@ -20,7 +20,7 @@ import (
 // Set writes a setting into config.toml, or removes it where there are no values, and returns what Load returns afterwards. Everything else in
 // the file stays as it is, comments included. If the result would not load, the file does not change.
 func Set(s Sources, key string, values []string) (*Loaded, error) {
-	f, err := settable(key)
+	f, err := FieldOf(key)
 	if err != nil {
 		return nil, err
 	}
@@ -60,8 +60,8 @@ func Set(s Sources, key string, values []string) (*Loaded, error) {
 	return after, nil
 }
 
-// settable returns the field of a key that config.toml can have.
-func settable(key string) (*Field, error) {
+// FieldOf returns the field of a key that config.toml can have.
+func FieldOf(key string) (*Field, error) {
 	for _, f := range Fields() {
 		if f.Key == key && key != "home" {
 			return &f, nil

@@ -59,7 +59,7 @@ func TestSet(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		f, err := settable(set.key)
+		f, err := FieldOf(set.key)
 		if got := f.Value(&c.Config); err != nil || !reflect.DeepEqual(got, set.want) {
 			t.Errorf("%s after it was set to %q: got %v, %v; want %v", set.key, set.values, got, err, set.want)
 		}
