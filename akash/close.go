@@ -20,8 +20,9 @@ var ErrNotVisible = usererr.Check.Errorf("this API key does not show the home's 
 
 // notVisible returns ErrNotVisible with its cause and its remedy.
 func notVisible(cause error) error {
-	return fmt.Errorf("%w, which may still cost money: %w. Use a key of the project that made it; if you have seen "+
-		"that it has ended, `paradox akash close --forget` removes its record here", ErrNotVisible, cause)
+	return usererr.Advise(fmt.Errorf("%w, which may still cost money: %w", ErrNotVisible, cause),
+		usererr.Prose("use a key of the project that made it"),
+		usererr.Prose("if you have seen that it has ended, `paradox akash close --forget` removes its record here"))
 }
 
 // Close closes the home's deployment, and removes its record once the Console shows it as closed or as never created.

@@ -164,7 +164,8 @@ func (d *Deployer) leased() (*State, error) {
 	case s.Stage == "":
 		return nil, ErrNoDeployment
 	case s.Stage != stageLeased:
-		return nil, fmt.Errorf("%w: there is no lease yet; `paradox akash deploy` goes on", ErrNotReady)
+		return nil, usererr.Remedy(fmt.Errorf("%w: there is no lease yet", ErrNotReady),
+			"continue with `paradox akash deploy`")
 	}
 
 	return s, nil

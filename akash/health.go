@@ -238,7 +238,7 @@ type NodeError struct {
 func (c *Console) Explain(ctx context.Context, lot *DeploymentInfo, h *Health) error {
 	lease := lot.ActiveLease()
 	if lease == nil {
-		return fmt.Errorf("%w: there is no lease; `paradox akash deploy` goes on", ErrNotReady)
+		return usererr.Remedy(fmt.Errorf("%w: there is no lease", ErrNotReady), "continue with `paradox akash deploy`")
 	}
 
 	e := &NodeError{Health: h, Price: lease.Price, silent: lease.Status.isSilent()}

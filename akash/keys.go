@@ -37,7 +37,8 @@ const (
 // ErrNoKeys means that a file or a command's output does not begin with sealed keys.
 var ErrNoKeys = errors.New("it does not begin with sealed keys")
 
-var errTestnetMove = usererr.Input.Errorf("a testnet moves by `paradox akash backup` and `paradox akash restore`")
+var errTestnetMove = usererr.Remedy(usererr.Input.Errorf("a testnet cannot be moved with this command"),
+	"use `paradox akash backup` and then `paradox akash restore`")
 
 // A Container is the node of a home's deployment, reached through its provider's shell. The provider
 // sees everything that goes in and out, including passphrases.
@@ -187,8 +188,9 @@ func (c *Container) compareKeys(ctx context.Context, passphrase string, keys []b
 		return fmt.Errorf("%w; the passphrase does not open the file, so the keys were not compared", err)
 	}
 
-	return fmt.Errorf("%w; this node has other keys. The file is still good: give it to a node that is deployed "+
-		"from another home, with `paradox akash sdl --await-keys`", err)
+	return usererr.Remedy(fmt.Errorf("%w; this node has other keys", err),
+		"the file is still good, so give it to a node that is deployed from another home, with `paradox akash "+
+			"sdl --await-keys`")
 }
 
 // presentKeys returns the node's sealed keys. It asks several times, since an earlier attempt may be about to store

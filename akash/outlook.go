@@ -70,8 +70,9 @@ func (c *Console) Outlook(ctx context.Context, lot *DeploymentInfo, now time.Tim
 
 	mayBeLow := checkFunds(funds-withdrawalHours*hourlyCost(price), price) != nil
 	if len(o.Threats) == 0 && mayBeLow && errors.Is(err, ErrUnreachable) {
-		o.Threats = append(o.Threats, fmt.Errorf("cannot tell whether the funds last %d more hours: %w; "+
-			"run `paradox akash status` again", leastHours, err))
+		o.Threats = append(o.Threats, usererr.Remedy(
+			fmt.Errorf("cannot tell whether the funds last %d more hours: %w", leastHours, err),
+			"run `paradox akash status` again"))
 	}
 
 	return o

@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -56,7 +57,8 @@ func Parse(b []byte) (*SDL, error) {
 	dec.KnownFields(true)
 	s := new(SDL)
 	if err := dec.Decode(s); err != nil {
-		return nil, fmt.Errorf("this is not a deployment file: %s; `paradox akash sdl` prints one", explainYAML(err))
+		return nil, usererr.Remedy(fmt.Errorf("this is not a deployment file: %s", explainYAML(err)),
+			"`paradox akash sdl` prints one")
 	}
 	if err := dec.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
 		return nil, errors.New("SDL: holds more than one document; write one file for each")

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // DefaultChain is the REST endpoint of Akash's chain that Akash's own Console uses.
@@ -66,8 +68,9 @@ func (c *Console) open(ctx context.Context, s stream) (conn *websocket.Conn, rel
 	case errors.Is(err, ErrImpostor):
 		return nil, nil, err
 	case resp != nil:
-		return nil, nil, fmt.Errorf("%w: %s says %d %s; is the node started? `paradox akash status`",
-			s.refusal, host.Host, resp.StatusCode, http.StatusText(resp.StatusCode))
+		return nil, nil, usererr.Advise(
+			fmt.Errorf("%w: %s says %d %s", s.refusal, host.Host, resp.StatusCode, http.StatusText(resp.StatusCode)),
+			usererr.Command("check that the node has started", "akash", "status"))
 	default:
 		return nil, nil, fmt.Errorf("%w: %s", s.refusal, printable(err.Error()))
 	}

@@ -41,8 +41,10 @@ var ErrShell = errors.New("the provider's shell failed")
 // errNotRun means that a shell has reported success without any output. A provider does that if the lease has ended or
 // its cluster does not answer (provider: leaseShellHandler in gateway/rest/router.go). Every command that is sent to a
 // container prints something when it succeeds.
-var errNotRun = usererr.Unreachable.Errorf("%w: it has run nothing, because the lease has ended or the provider "+
-	"cannot reach the container; see `paradox akash status`", ErrShell)
+var errNotRun = usererr.Advise(
+	usererr.Unreachable.Errorf("%w: it has run nothing, because the lease has ended or the provider cannot reach "+
+		"the container", ErrShell),
+	usererr.Command("check the deployment", "akash", "status"))
 
 // An ExitError reports a command that ran in the node's container and failed.
 type ExitError struct {
@@ -195,7 +197,8 @@ func parseResult(frame, stderr []byte, printed bool) error {
 	case json.Unmarshal(frame, &result) != nil || result.Code == nil:
 		return fmt.Errorf("%w: its result is unreadable", ErrShell)
 	case result.Message != "":
-		return fmt.Errorf("%w: %s; it needs a running container: `paradox akash status`", ErrShell, printable(result.Message))
+		return usererr.Advise(fmt.Errorf("%w: %s", ErrShell, printable(result.Message)),
+			usererr.Command("check that the container is running", "akash", "status"))
 	case *result.Code != 0:
 		text := strings.ReplaceAll(strings.TrimSpace(string(stderr)), "\n", " ")
 		return &ExitError{Code: *result.Code, Stderr: sanitizeLine(text)}

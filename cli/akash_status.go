@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/akashkeys"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -282,7 +283,8 @@ func (c akashLogsCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error
 	}
 	defer console.Close()
 	if s.Lease == nil {
-		return fmt.Errorf("%w: there is no lease yet; `paradox akash deploy` continues", akash.ErrNotReady)
+		return usererr.Remedy(fmt.Errorf("%w: there is no lease yet", akash.ErrNotReady),
+			"continue with `paradox akash deploy`")
 	}
 
 	err = console.Logs(ctx, *s.Lease, akash.LogOptions{Follow: c.Follow, Tail: c.Tail}, func(service, line string) error {

@@ -14,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/cli/internal/akashstart"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/testnet"
 )
@@ -114,7 +115,8 @@ func parseDeployedTestnet(args []string) (*testnet.Options, error) {
 		return nil, err
 	}
 	if exits || parsed.Command() != "testnet up" || !isGiven(parsed, "public") {
-		return nil, errors.New("this does not run a public testnet; `paradox akash sdl --testnet` writes the arguments")
+		return nil, usererr.Remedy(errors.New("this does not run a public testnet"),
+			"`paradox akash sdl --testnet` writes the arguments")
 	}
 
 	o, err := c.Testnet.Up.options(&app{quiet: true}, parsed)

@@ -12,6 +12,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 type budgetCmd struct {
@@ -159,8 +160,8 @@ func (c *budgetSetCmd) plan(ctx context.Context, k *intentSubmitter, b *client.B
 
 	plan, err := owner.PlanBudget(ctx, *b)
 	if e, ok := errors.AsType[*intent.Error](err); ok && e.Code == intent.SessionExists {
-		return nil, fmt.Errorf("%w: %s: %s, with paradox session revoke %s --wait settled",
-			errRefused, e.Code, e.Detail, b.Key)
+		return nil, usererr.Remedy(fmt.Errorf("%w: %s: %s", errRefused, e.Code, e.Detail),
+			"to revoke it, run paradox session revoke %s --wait settled", b.Key)
 	}
 
 	return plan, err

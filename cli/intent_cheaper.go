@@ -8,6 +8,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // checkCheaper returns an error if a buyer of a new ask for a unique item could take a cheaper one of the same wallet
@@ -39,8 +40,8 @@ func (k *intentSubmitter) checkCheaper(ctx context.Context, ask *intent.Intent, 
 		}
 
 		if old.To == nil || (ask.To != nil && *ask.To == *old.To) {
-			return badInput("%s, so a buyer could take that; change its price with paradox intent reprice %s PRICE, "+
-				"or cancel it first", s.Warning, s.ID)
+			return usererr.Remedy(badInput("%s, so a buyer could take that", s.Warning),
+				"change its price with paradox intent reprice %s PRICE, or cancel it first", s.ID)
 		}
 	}
 

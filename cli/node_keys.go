@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/attempt"
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -68,7 +69,8 @@ func (keysNewCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return err
 	}
 	if !made {
-		return fmt.Errorf("%w: %s has keys; `paradox keys show` prints them", keys.ErrExists, c.KeyDir())
+		return usererr.Advise(fmt.Errorf("%w: %s has keys", keys.ErrExists, c.KeyDir()),
+			usererr.Command("print them", "keys", "show"))
 	}
 	return keysShowCmd{}.Run(ctx, a, c)
 }
@@ -126,7 +128,8 @@ payer, and not the vote log: restored, the key is silent for a height. Never run
 
 func (k keysBackupCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	if entries, err := os.ReadDir(c.KeyDir()); err != nil || len(entries) == 0 {
-		return fmt.Errorf("%s: %w; `paradox keys new` makes some, --home names another home", c.KeyDir(), keys.ErrMissing)
+		return usererr.Remedy(fmt.Errorf("%s: %w", c.KeyDir(), keys.ErrMissing),
+			"create keys with `paradox keys new`, or specify another home with --home")
 	}
 
 	setup.TightenGroup(&c.Config) // The image has no chmod, and its node may fail before it does this.

@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/gcpace"
 	"github.com/phantom-paradox/paradox/internal/standby"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -108,8 +109,10 @@ func runNode(ctx context.Context, c *config.Loaded, parts node.Config) error {
 	case err != nil && ctx.Err() != nil:
 		return nil // The start was told to stop.
 	case errors.Is(err, chainrpc.ErrNoEndpoint):
-		return fmt.Errorf("%w; `paradox config set chain.rpc URL` names another endpoint of the network's cluster, and "+
-			"`paradox doctor` looks at each", err)
+		return usererr.Advise(err,
+			usererr.Prose("specify another endpoint of the network's cluster with `paradox config set chain.rpc "+
+				"URL`"),
+			usererr.Command("check each endpoint", "doctor"))
 	case err != nil:
 		return err
 	}

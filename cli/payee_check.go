@@ -9,6 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/sheets/payout"
 )
 
@@ -55,8 +56,8 @@ func (f offCurveFlag) checkAddress(ctx context.Context, k *intentSubmitter, kind
 	}
 
 	if wallet.OwnAddresses(k.file)[to] {
-		return fmt.Errorf("%w: what %s gets is lost; paradox deposit adds to your own balance",
-			wallet.ErrVaultAccount, to)
+		return usererr.Remedy(fmt.Errorf("%w: what %s gets is lost", wallet.ErrVaultAccount, to),
+			"to add to your own balance, use paradox deposit")
 	}
 
 	if k.node != nil && len(k.config.Chain.RPC)+len(k.file.RPC) > 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/exporting"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -171,7 +172,8 @@ func (b batchVerifyCmd) file(a *app) ([]byte, error) {
 func (b batchVerifyCmd) lastBatch() (ledger.CID, error) {
 	if b.From != "" {
 		if _, err := audit.Folder(b.From).Newest(); err != nil {
-			return "", badInput("--from: %w; `paradox batch export --all --out DIR` writes such a folder", err)
+			return "", usererr.Remedy(badInput("--from: %w", err),
+				"`paradox batch export --all --out DIR` writes such a folder")
 		}
 	}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/proof"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -84,8 +85,8 @@ func (r receiptVerifyCmd) Run(ctx context.Context, a *app, c *config.Loaded) err
 		return fmt.Errorf("%w: %s has no certificate of the committee, so it proves only that its intents are signed",
 			errMismatch, r.Receipt)
 	case report.Lapsed:
-		return fmt.Errorf("%w: the confirmation no longer counts; paradox receipt verify %s asks for the receipt",
-			errMismatch, report.ID)
+		return usererr.Remedy(fmt.Errorf("%w: the confirmation no longer counts", errMismatch),
+			"paradox receipt verify %s asks for the receipt", report.ID)
 	case report.Final != nil && !*report.Final:
 		return fmt.Errorf("%w: height %d is not final on chain yet; ask again in a minute", errMismatch, report.Height)
 	}

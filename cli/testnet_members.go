@@ -13,6 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/cli/internal/hosting"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -133,7 +134,8 @@ func (t testnetAdmitCmd) Run(ctx context.Context, a *app) error {
 				return t.admit(ctx, a, h, r)
 			}
 		}
-		return badInput("no request has the key %q; `paradox testnet ask NAME` sends one, and prints its key", t.Key)
+		return usererr.Remedy(badInput("no request has the key %q", t.Key),
+			"`paradox testnet ask NAME` sends one, and prints its key")
 	})
 }
 

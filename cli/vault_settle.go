@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/proof"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/advice"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 type vaultSettleCmd struct {
@@ -136,8 +137,9 @@ func (v vaultSettleCmd) approve(ctx context.Context, t *vaultClient, job settle.
 // printSettled reports how a job has ended.
 func (t *vaultClient) printSettled(status settle.Status) error {
 	if status.Stage != settle.StageSettled {
-		return fmt.Errorf("%w: the vault has gone on without this header of height %d; see paradox vault status",
-			errMismatch, status.Height)
+		return usererr.Advise(
+			fmt.Errorf("%w: the vault has gone on without this header of height %d", errMismatch, status.Height),
+			usererr.Command("see its current height", "vault", "status"))
 	}
 	sent := status.Transactions
 	return t.printHeight(status.Height, sent, "this command sent "+count(sent, "transaction"))

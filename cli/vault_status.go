@@ -10,6 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/advice"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 type vaultStatusCmd struct {
@@ -25,8 +26,8 @@ func (v vaultStatusCmd) Run(ctx context.Context, a *app) error {
 	return v.withVault(ctx, a, func(ctx context.Context, t *vaultClient) error {
 		s, err := inspect.ReadStatus(ctx, t.file, t.pool)
 		if errors.Is(err, chain.ErrNotReady) {
-			return badInput("%s has no vault on this cluster yet; "+
-				"`paradox vault init` founds it, and --network names another network", t.file.Name)
+			return usererr.Remedy(badInput("%s has no vault on this cluster yet", t.file.Name),
+				"create it with `paradox vault init`, or specify another network with --network")
 		}
 		if err != nil {
 			return err

@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/advice"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -78,7 +79,8 @@ func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
 func (d walletDelegateCmd) delegation(ctx context.Context, t *vaultClient, owner intent.Key, m intent.Mint) (ledger.Delegation, error) {
 	key, err := d.address(ctx, t.a, t.config, d.Whose)
 	if err == nil && key == owner { // the network would ignore it
-		err = badInput("%s is the wallet's own key; a session needs another: paradox wallet new --key FILE makes one", key)
+		err = usererr.Remedy(badInput("%s is the wallet's own key, and a session needs another", key),
+			"create one with paradox wallet new --key FILE")
 	}
 	if err != nil || d.Volume == "0" {
 		return ledger.Delegation{Key: key}, err
@@ -153,8 +155,11 @@ func (d walletDelegateCmd) printInstruction(ctx context.Context, t *vaultClient)
 		return err
 	}
 	if !acc.Open {
-		return fmt.Errorf("%w: %s has no entry of %s in the vault of %s; paradox wallet open %s %s opens one. %s",
-			holder.ErrInsufficient, owner, m.Symbol, t.net.Name, owner, m.Symbol, advice.StaysInVault)
+		return usererr.Advise(
+			fmt.Errorf("%w: %s has no entry of %s in the vault of %s", holder.ErrInsufficient, owner, m.Symbol,
+				t.net.Name),
+			usererr.Prose("paradox wallet open %s %s opens one", owner, m.Symbol),
+			usererr.Prose("%s", advice.StaysInVault))
 	}
 	x, err := d.delegation(ctx, t, owner, m)
 	if err != nil {

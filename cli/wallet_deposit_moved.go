@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/committee/succession"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/sheets/journal"
@@ -38,8 +39,10 @@ func (d walletDepositCmd) checkVault(ctx context.Context, t *vaultClient, mint *
 	case successor == nil:
 		return t.checkReturn(ctx, unasked != nil)
 	case t.mayHaveMoved(ctx, successor, mint):
-		return badInput("%s succeeds %s, and %s may have moved there; run paradox wallet move in this home; %s",
-			successor.Name, t.file.Name, t.address(), oldVaultRemedy)
+		return usererr.Advise(
+			badInput("%s succeeds %s, and %s may have moved there", successor.Name, t.file.Name, t.address()),
+			usererr.Prose("run paradox wallet move in this home"),
+			usererr.Prose("%s", oldVaultRemedy))
 	}
 
 	t.a.note("%s succeeds %s, into whose vault this deposit goes. paradox wallet move takes a wallet there.\n",
@@ -80,8 +83,10 @@ func (t *vaultClient) checkReturn(ctx context.Context, isNodeSilent bool) error 
 
 	mayBeSuccessor := func(n networks.Network) bool { return !n.IsLinked && hasSignedIn(n) }
 	if isNodeSilent || slices.ContainsFunc(others, mayBeSuccessor) {
-		return badInput("%s has left the vault of %s, and may have moved to a successor; if so, "+
-			"run paradox wallet move --to FILE in this home; %s", t.address(), t.file.Name, oldVaultRemedy)
+		return usererr.Advise(
+			badInput("%s has left the vault of %s, and may have moved to a successor", t.address(), t.file.Name),
+			usererr.Prose("if so, run paradox wallet move --to FILE in this home"),
+			usererr.Prose("%s", oldVaultRemedy))
 	}
 
 	t.a.note("This deposit returns to the vault of %s, which the wallet has left.\n", t.file.Name)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
 	"github.com/phantom-paradox/paradox/testnet/faucet"
@@ -105,7 +106,8 @@ func (w walletFundCmd) fundAtHome(ctx context.Context, a *app, c *config.Loaded,
 	defer node.Close()
 
 	if err := w.checkNode(ctx, a, node); err != nil {
-		return nil, fmt.Errorf("the network file leads to no faucet, so name one with paradox wallet fund URL: %w", err)
+		return nil, usererr.Remedy(fmt.Errorf("the network file leads to no faucet: %w", err),
+			"specify one with paradox wallet fund URL")
 	}
 
 	g, err := fundAtNode(ctx, node.Address(), to)
@@ -131,7 +133,8 @@ func fundAt(ctx context.Context, address string, to intent.Key) (*faucet.Gift, e
 }
 
 // errNoFaucet means that a node serves no faucet.
-var errNoFaucet = errors.New("the node has no faucet; paradox wallet fund URL names one, or a node that has one")
+var errNoFaucet = usererr.Remedy(errors.New("the node has no faucet"),
+	"specify a faucet, or a node that has one, with paradox wallet fund URL")
 
 func fundAtNode(ctx context.Context, node string, to intent.Key) (*faucet.Gift, error) {
 	g, err := faucet.Ask(ctx, strings.TrimRight(node, "/")+faucetRoute, to, rand.Text())
@@ -152,7 +155,7 @@ func explainFaucet(err error) error {
 	case refused:
 		return fmt.Errorf("the faucet gives nothing (%s): %w", no.Code, err)
 	case err != nil:
-		return fmt.Errorf("%w; is a node or a paradox testnet faucet running there?", err)
+		return usererr.Remedy(err, "check that a node or a paradox testnet faucet is running there")
 	}
 
 	return nil

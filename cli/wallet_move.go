@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/committee/succession"
 )
@@ -200,7 +201,8 @@ func (c walletMoveCmd) planSessions(ctx context.Context, t *vaultClient, m *hold
 
 		return t.checkClosing(ctx, has, slices.DeleteFunc(budgets.Live(has.Wallet, t.a.now()), m.Ends), m.Closes)
 	case len(named) > 0:
-		return fmt.Errorf("--session: %w; without it the money moves, and paradox wallet delegate permits the key again", err)
+		return usererr.Remedy(fmt.Errorf("--session: %w", err),
+			"without that flag the money moves, and paradox wallet delegate permits the key again")
 	}
 	m.Leave("sessions, and items that exist without a token",
 		"no node lists them (%s); --node URL names one, and paradox wallet delegate permits a key again", errorText(err))

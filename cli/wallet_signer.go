@@ -17,6 +17,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/textsigner"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 )
@@ -90,8 +91,10 @@ type keyFileFlags struct {
 // AfterApply refuses a signing program. The parser calls it before the command runs.
 func (k keyFileFlags) AfterApply() error {
 	if _, ok := programOf(k.Key); ok {
-		return badInput("--key: this command cannot use exec:PROGRAM, because it signs unattended to set up or run " +
-			"a network; give it a key file with some SOL, which paradox wallet new --key FILE makes")
+		return usererr.Remedy(
+			badInput("--key: this command cannot use exec:PROGRAM, because it signs unattended to set up or run a "+
+				"network"),
+			"give it a key file with some SOL, which paradox wallet new --key FILE creates")
 	}
 
 	return nil

@@ -6,13 +6,15 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // ParseMember reads a member in the form NAME:KEY:VRF:WEIGHT.
 func ParseMember(s string) (Member, error) {
 	parts := strings.Split(s, ":")
 	if len(parts) != 4 {
-		return Member{}, fmt.Errorf("%q is not NAME:KEY:VRF:WEIGHT; `paradox keys show` prints a node's keys", truncate(s))
+		return Member{}, usererr.Remedy(fmt.Errorf("%q is not NAME:KEY:VRF:WEIGHT", truncate(s)),
+			"`paradox keys show` prints a node's keys")
 	}
 	m := Member{Name: parts[0]}
 	if err := m.Key.UnmarshalText([]byte(parts[1])); err != nil {

@@ -15,6 +15,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/multiformats/go-multiaddr"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // Config is everything that New needs to start a host.
@@ -74,7 +76,9 @@ func (c Config) parse() (*parsedConfig, error) {
 		return nil, fmt.Errorf("versions %d to %d: the range is empty or begins at 0", c.Versions.Min, c.Versions.Max)
 	}
 	if len(c.Key) != ed25519.PrivateKeySize {
-		return nil, fmt.Errorf("key of %d bytes: an Ed25519 private key has %d; make one with paradox init", len(c.Key), ed25519.PrivateKeySize)
+		return nil, usererr.Remedy(
+			fmt.Errorf("key of %d bytes: an Ed25519 private key has %d", len(c.Key), ed25519.PrivateKeySize),
+			"make one with paradox init")
 	}
 	if !strings.HasPrefix(c.Prefix, "/") || len(c.Prefix) < 2 || len(c.Prefix) > maxPrefix || strings.HasSuffix(c.Prefix, "/") {
 		return nil, fmt.Errorf("prefix %q: it begins with a slash, does not end with one, and has at most %d bytes", c.Prefix, maxPrefix)

@@ -167,7 +167,8 @@ func openBank(ctx context.Context, home string) (*settings, *network.File, *bank
 
 	b := newBank(f, keys, nil)
 	if _, _, err := b.client.Vault(ctx); err != nil {
-		return nil, nil, nil, fmt.Errorf("%w; paradox testnet up --home %s starts it: %w", ErrNotRunning, home, err)
+		return nil, nil, nil, usererr.Remedy(fmt.Errorf("%w: %w", ErrNotRunning, err),
+			"start it with paradox testnet up --home %s", home)
 	}
 	return s, f, b, nil
 }

@@ -56,7 +56,8 @@ type requestBox struct {
 	mu sync.Mutex // mu guards the file.
 }
 
-var errTooManyRequests = errors.New("too many requests wait; send the host what `paradox network join` prints")
+var errTooManyRequests = usererr.Remedy(errors.New("too many requests wait"),
+	"send the host what `paradox network join` prints")
 
 func (b *requestBox) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	request, err := b.read(r.Body)

@@ -131,6 +131,9 @@ type OptionError struct{ Flag, Problem, Remedy string }
 
 func (e *OptionError) Error() string { return e.Flag + ": " + e.Problem + "; " + e.Remedy }
 
+// Hint returns the remedy, which the command line prints on a line of its own.
+func (e *OptionError) Hint() usererr.Hint { return usererr.Hint{Text: e.Remedy} }
+
 // Is reports whether target is the class of the error.
 func (*OptionError) Is(target error) bool { return target == usererr.Input }
 

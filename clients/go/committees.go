@@ -13,6 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/clients/go/internal/epochs"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -137,8 +138,8 @@ func (k *committees) hear(f *network.File, least ledger.Committee, node string, 
 		return
 	}
 	if err := k.learn(chain); err != nil {
-		k.fork = fmt.Errorf("%w about the committee: %s: %w; keep only nodes whose members are those of "+
-			"paradox vault status", ErrDisagree, originOf(node), err)
+		k.fork = usererr.Remedy(fmt.Errorf("%w about the committee: %s: %w", ErrDisagree, originOf(node), err),
+			"keep only nodes whose members are those of paradox vault status")
 		k.known.Store(nil)
 	}
 }

@@ -62,8 +62,9 @@ func (s *IntentStatus) CheckReadableBy(n *intent.Network) error {
 		return nil
 	}
 
-	return usererr.Mark(ErrUnreadable, fmt.Errorf("%s has the mint %s, which is not in the network file; "+
-		"if the network has added it, run `paradox network update`", s.ID, mint))
+	return usererr.Mark(ErrUnreadable, usererr.Remedy(
+		fmt.Errorf("%s has the mint %s, which is not in the network file", s.ID, mint),
+		"if the network has added it, run `paradox network update`"))
 }
 
 // cofactored returns a network that verifies intents by the cofactored rule. A client uses that rule on every network,

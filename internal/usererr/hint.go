@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// A Hint is one way on after an error, or a warning about the others.
+// A Hint is one thing that the user can do after an error, or a warning about the other hints.
 //
 // People paste commands without reading, so a step that can pay twice or destroy something is never a command. It is
 // [Prose], with its condition.
@@ -66,6 +66,12 @@ func (e *advised) suffix() string {
 	return "; " + e.hint.String()
 }
 
+// A remedied error keeps its remedy in a field, and ends its own message with it.
+type remedied interface {
+	error
+	Hint() Hint
+}
+
 // Split takes the hints of err out of its message, and returns them in the order in which they were given.
 func Split(err error, message string) (cause string, hints []Hint) {
 	var wrapped []error
@@ -80,6 +86,15 @@ func Split(err error, message string) (cause string, hints []Hint) {
 		}
 
 		return cause, hints
+	case remedied:
+		hint := e.Hint()
+
+		before, after, isShown := strings.Cut(message, e.Error())
+		if !isShown || hint.Text == "" {
+			return message, nil
+		}
+
+		return before + strings.TrimRight(strings.TrimSuffix(e.Error(), hint.Text), ";. ") + after, []Hint{hint}
 	case interface{ Unwrap() error }:
 		wrapped = []error{e.Unwrap()}
 	case interface{ Unwrap() []error }:

@@ -22,3 +22,22 @@ func TestSplitTakesTheHintsOutOfAWrappedMessage(t *testing.T) {
 		t.Errorf("got the hints %s, want %s", got, want)
 	}
 }
+
+type fieldError struct{ problem, separator, remedy string }
+
+func (e fieldError) Error() string      { return e.problem + e.separator + e.remedy }
+func (e fieldError) Hint() usererr.Hint { return usererr.Hint{Text: e.remedy} }
+
+func TestSplitTakesTheRemedyOfAField(t *testing.T) {
+	err := fmt.Errorf("reading: %w", errors.Join(
+		fieldError{"a is empty", "; ", "set a"}, fieldError{"b is 7", ". ", "Use 8."}, fieldError{"c is odd", "", ""}))
+
+	cause, hints := usererr.Split(err, err.Error())
+	if want := "reading: a is empty\nb is 7\nc is odd"; cause != want {
+		t.Errorf("got the cause %q, want %q", cause, want)
+	}
+
+	if got, want := fmt.Sprint(hints), "[set a Use 8.]"; got != want {
+		t.Errorf("got the hints %s, want %s", got, want)
+	}
+}

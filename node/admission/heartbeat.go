@@ -10,6 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/failurelog"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -151,7 +152,8 @@ func (h *Heartbeat) openEntry(ctx context.Context, now time.Time) error {
 	h.opened, h.due = err == nil, now
 	if err != nil {
 		h.due = now.Add(min(h.interval, failurelog.Time/2))
-		return fmt.Errorf("opening an entry for its key (anyone can, with `paradox wallet open %s`): %w", h.self, err)
+		return usererr.Remedy(fmt.Errorf("opening an entry for its key: %w", err),
+			"anyone can open it with `paradox wallet open %s`", h.self)
 	}
 	return nil
 }

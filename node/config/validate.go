@@ -46,6 +46,9 @@ func (e *Error) Error() string {
 	return s + ": " + e.Problem + ". " + e.Remedy
 }
 
+// Hint returns the remedy, which the command line prints on a line of its own.
+func (e *Error) Hint() usererr.Hint { return usererr.Hint{Text: e.Remedy} }
+
 // Is reports whether target is the class of the error.
 func (*Error) Is(target error) bool { return target == usererr.Input }
 

@@ -105,7 +105,8 @@ func exists(path string) bool {
 func openBackup(backup []byte, ask Passphrase, work int) (map[string]string, error) {
 	if len(backup) > maxFile || !sealed(backup) {
 		return nil, usererr.Mark(ErrDamaged,
-			errors.New("the backup is not what `paradox keys backup` printed, from its first line to its last"))
+			usererr.Remedy(errors.New("the backup is incomplete or was changed"),
+				"use everything that `paradox keys backup` printed, from its first line to its last"))
 	}
 
 	if err := CheckUnmoved(backup); err != nil {

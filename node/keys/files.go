@@ -11,6 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/symlink"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // private returns an error if users other than the owner can access a path.
@@ -21,8 +22,8 @@ func private(path string, want fs.FileMode) error {
 		if err := symlink.Check(path); err != nil {
 			return err
 		}
-		return fmt.Errorf("%s: %w; restore it from your backup, or make a home with new keys: "+
-			"paradox init --home DIR --network FILE", path, ErrMissing)
+		return usererr.Remedy(fmt.Errorf("%s: %w", path, ErrMissing),
+			"restore it from your backup, or make a home with new keys: paradox init --home DIR --network FILE")
 	}
 	if err != nil {
 		return err

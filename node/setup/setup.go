@@ -287,7 +287,8 @@ func LoadNetwork(c *config.Config) (*network.File, error) {
 
 	b, err := bounded.ReadFile(c.NetworkFile(), network.MaxFileBytes)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("network: %w; `paradox init --network FILE` makes a home of a network file", err)
+		return nil, usererr.Remedy(fmt.Errorf("network: %w", err),
+			"`paradox init --network FILE` creates a home from a network file")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("network: %w", err)

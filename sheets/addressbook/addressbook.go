@@ -127,8 +127,8 @@ func Add(home, name string, key intent.Key) error {
 
 	return update(home, func(book Book) error {
 		if old, ok := book[name]; ok && old != key {
-			return fmt.Errorf("%s is %s already; `paradox contacts remove %s` first, or use another name",
-				name, old, asArgument(name))
+			return usererr.Remedy(fmt.Errorf("%s is %s already", name, old),
+				"run `paradox contacts remove %s` first, or use another name", asArgument(name))
 		}
 		if len(book) >= maxContacts {
 			return fmt.Errorf("there are %d contacts, which is the limit", maxContacts)
@@ -154,7 +154,7 @@ func Remove(home, name string) (key intent.Key, err error) {
 		}
 		var ok bool
 		if key, ok = book[name]; !ok {
-			return fmt.Errorf("no contact is called %q; `paradox contacts` lists them", name)
+			return usererr.Advise(fmt.Errorf("no contact is called %q", name), usererr.Command("list them", "contacts"))
 		}
 		delete(book, name)
 		return nil
@@ -179,7 +179,8 @@ func (b Book) Key(text string) (intent.Key, error) {
 		return key, nil
 	}
 	if isName(text) && !userfile.MayBeSecret(text) {
-		err = fmt.Errorf("%s is neither a wallet's key nor a contact; `paradox contacts add NAME KEY` adds one", text)
+		err = usererr.Remedy(fmt.Errorf("%s is neither a wallet's key nor a contact", text),
+			"`paradox contacts add NAME KEY` adds one")
 	}
 	return key, usererr.Input.Wrap(err)
 }
@@ -231,8 +232,8 @@ func (l Lookalikes) Check(key intent.Key) error {
 	if len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return l.book[name] == key }) {
 		return nil
 	}
-	return usererr.Input.Errorf("%s looks like %s, whose key is %s; "+
-		"if both are right, add this one too with `paradox contacts add NAME %[1]s`", key, names[0], l.book[names[0]])
+	return usererr.Remedy(usererr.Input.Errorf("%s looks like %s, whose key is %s", key, names[0], l.book[names[0]]),
+		"if both are right, add this one too with `paradox contacts add NAME %s`", key)
 }
 
 // endsOf returns the characters of a key that people compare.

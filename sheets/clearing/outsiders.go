@@ -50,6 +50,6 @@ func (rd *reader) checkOutsiders() error {
 		fmt.Fprintf(&lines, "%s: %s is neither a wallet's key nor a contact\n", rd.outsiders[name], sanitize.Line(name))
 	}
 
-	return usererr.Input.Errorf("%s`paradox contacts add NAME KEY` adds a contact, and --skip-outsiders leaves out "+
-		"the rows of all others", &lines)
+	return usererr.Remedy(usererr.Input.Errorf("%s", strings.TrimSuffix(lines.String(), "\n")),
+		"`paradox contacts add NAME KEY` adds a contact, and --skip-outsiders leaves out the rows of all others")
 }

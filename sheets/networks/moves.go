@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -44,8 +45,8 @@ func ReadMoves(home string) (Moves, error) {
 	}
 
 	if err != nil {
-		return nil, fmt.Errorf("reading the home's moves: %w; delete %s, and repeat each paradox wallet move",
-			err, movesPath(home))
+		return nil, usererr.Remedy(fmt.Errorf("reading the home's moves: %w", err),
+			"delete %s, and repeat each paradox wallet move", movesPath(home))
 	}
 
 	return moves, nil

@@ -75,8 +75,9 @@ func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[
 // unprovenError returns the error for a listed payment without a receipt.
 func (f *Facts) unprovenError(id intent.ID) error {
 	if p := f.Payment(id); p != nil && f.lacksMintOf(p) {
-		return usererr.Mark(client.ErrUnreadable, fmt.Errorf("%s is listed as a payment in the mint %s, which is not "+
-			"in the network file; if the network has added it, run paradox network update", id, p.Mint))
+		return usererr.Mark(client.ErrUnreadable, usererr.Advise(
+			fmt.Errorf("%s is listed as a payment in the mint %s, which is not in the network file", id, p.Mint),
+			usererr.Command("if the network has added it, update the file", "network", "update")))
 	}
 
 	advice := "run again, or ask another node with --node"

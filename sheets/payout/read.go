@@ -292,8 +292,8 @@ func MintOf(n *intent.Network, name string, units []userfile.Unit) (intent.Mint,
 	}
 	m, known := mintNamed(n, name)
 	if !known {
-		return m, fmt.Errorf("%s is not a mint of %s; if the network has added it, run paradox network update",
-			userfile.Quote(name), n.Name)
+		return m, usererr.Advise(fmt.Errorf("%s is not a mint of %s", userfile.Quote(name), n.Name),
+			usererr.Command("if the network has added it, update the file", "network", "update"))
 	}
 
 	for _, u := range units {

@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/clients/go/textsigner"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/duplicates"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 	"github.com/phantom-paradox/paradox/wire"
@@ -413,7 +414,8 @@ func (r *run) note(row *Row, sent client.Sent) error {
 		r.postpone(row, refusal)
 
 		if sent.Code == intent.FeeRaised && !r.isOverdue() { // No wait helps. A run with the new file signs the rows again.
-			return fmt.Errorf("line %d: %w; run paradox network update", row.Line, refusal)
+			return usererr.Advise(fmt.Errorf("line %d: %w", row.Line, refusal),
+				usererr.Command("update the network file", "network", "update"))
 		}
 	default:
 		if r.signed = append(r.signed, row); sent.Pending != nil {

@@ -69,8 +69,10 @@ func (k Keeper) BeforeRisk(ctx context.Context, node akash.Survey, isSound, with
 	case err == nil:
 		return kept, "", nil
 	case hasExited && exit.IsOlderImage() && !withoutCopy:
-		return nil, "", usererr.Check.Errorf("the node's image is too old to copy its keys into this home. " +
-			"Nothing has changed: save them with `paradox akash backup`, and then pass --without-copy")
+		return nil, "", usererr.Remedy(
+			usererr.Check.Errorf("the node's image is too old to copy its keys into this home, and nothing has "+
+				"changed"),
+			"save them with `paradox akash backup`, and then pass --without-copy")
 	case isSound && !withoutCopy, ctx.Err() != nil:
 		return nil, "", fmt.Errorf("%w. Nothing has changed: run this again, or pass --without-copy if you have a "+
 			"backup or accept the loss of the keys", err)
@@ -89,8 +91,9 @@ func (k Keeper) Refresh(ctx context.Context, r *akash.Result) (*Copy, error) {
 	kept, err := k.keep(ctx, node, node.Role.IsMember())
 	if err != nil {
 		// The cause is not wrapped, so that a timer gets the exit code of a lease in danger.
-		return nil, usererr.Check.Errorf("%s; this member's keys are lost if the lease ends, and "+
-			"`paradox akash status` tries again", err.Error())
+		return nil, usererr.Remedy(
+			usererr.Check.Errorf("%s; this member's keys are lost if the lease ends", err.Error()),
+			"`paradox akash status` tries again")
 	}
 
 	return kept, nil

@@ -87,8 +87,10 @@ func (k Keeper) CheckRestore(ctx context.Context, path string, head []byte) erro
 	}
 
 	if peer := k.Console.SurveyRecorded(ctx, s).Peer; peer != "" && filesOf(home, s.DSeq).copyOf(peer) != nil {
-		return usererr.InUse.Errorf("%s: deployment %s still runs with these keys, and a second node would contradict "+
-			"it; use `paradox akash move`, or close that deployment first", path, s.DSeq)
+		return usererr.Remedy(
+			usererr.InUse.Errorf("%s: deployment %s still runs with these keys, and a second node would "+
+				"contradict it", path, s.DSeq),
+			"use `paradox akash move`, or close that deployment first")
 	}
 
 	return nil

@@ -118,7 +118,8 @@ func settingsOf(svc akash.Service, parse RunParser) (c *config.Loaded, secrets [
 
 	c, err = config.LoadWithoutFile(config.Sources{Flags: flags, Environ: env}, secrets)
 	if err == nil && len(c.Unknown) > 0 {
-		err = fmt.Errorf("env: there is no setting %s; `paradox config` lists them", strings.Join(c.Unknown, " or "))
+		err = usererr.Remedy(fmt.Errorf("env: there is no setting %s", strings.Join(c.Unknown, " or ")),
+			"`paradox config` lists them")
 	}
 	return c, secrets, err
 }

@@ -44,7 +44,7 @@ func Preview(rules *network.File, a *network.Amendment) (*network.File, error) {
 	if e, ok := errors.AsType[*network.Error](err); ok {
 		subject := "the " + strings.Replace(e.Field, "amendment.", "amendment's ", 1)
 
-		return nil, usererr.Input.Errorf("%s %s; %s", subject, e.Problem, e.Remedy)
+		return nil, usererr.Advise(usererr.Input.Errorf("%s %s", subject, e.Problem), e.Hint())
 	}
 
 	if err != nil {
@@ -68,7 +68,8 @@ func CheckMembers(
 ) error {
 	for _, name := range without {
 		if !slices.ContainsFunc(members, func(m client.Member) bool { return m.Name == name }) {
-			return usererr.Input.Errorf("--without: %q is not a member's name; paradox network members lists them", name)
+			return usererr.Advise(usererr.Input.Errorf("--without: %q is not a member's name", name),
+				usererr.Command("list the members", "network", "members"))
 		}
 	}
 

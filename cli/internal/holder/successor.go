@@ -80,8 +80,8 @@ func (h *Holder) CheckSuccessor(ctx context.Context, rpc chain.Client, to *Holde
 	}
 
 	if _, _, err = to.Vault.Vault(ctx); errors.Is(err, wallet.ErrNoVault) {
-		return usererr.Input.Errorf("--to: %s has no vault yet; anyone can create it: paradox vault init --network FILE",
-			f.Name)
+		return usererr.Remedy(usererr.Input.Errorf("--to: %s has no vault yet", f.Name),
+			"anyone can create it with paradox vault init --network FILE")
 	}
 	return err
 }

@@ -89,7 +89,7 @@ func Open(ctx context.Context, home string, now func() time.Time) (*Host, error)
 	h.Network, err = h.node.Network(ctx)
 	if err != nil {
 		h.Close()
-		return nil, fmt.Errorf("%w; paradox testnet up starts it: %w", testnet.ErrNotRunning, err)
+		return nil, usererr.Remedy(fmt.Errorf("%w: %w", testnet.ErrNotRunning, err), "start it with paradox testnet up")
 	}
 	return h, nil
 }
@@ -247,8 +247,10 @@ func (h *Host) approveAndWait(ctx context.Context, c *membership.Change, isMade 
 		return fmt.Errorf("the change is approved, and waits for %s, without whom there would be no quorum; "+
 			"it is made once they run: %w", strings.Join(missing, ", "), ctx.Err())
 	}
-	return fmt.Errorf("the testnet's members have approved a change that has not settled; `paradox network members "+
-		"--home %s` shows what it waits for, and the same command continues: %w", h.own[0].home, ctx.Err())
+	return usererr.Advise(
+		fmt.Errorf("the testnet's members have approved a change that has not settled: %w", ctx.Err()),
+		usererr.Prose("`paradox network members --home %s` shows what it waits for", h.own[0].home),
+		usererr.Prose("repeat the command to continue"))
 }
 
 // hasChanged reads the network again, and reports whether a key has another weight than before.

@@ -205,7 +205,8 @@ func (v *visit) check(proposal *answer) (*network.File, error) {
 // the host, which could otherwise change the fields that no signature covers.
 func complete(signed *network.File, signatures [][]byte) (*network.File, error) {
 	if signed == nil {
-		return nil, usererr.Check.Errorf("the first founder has finished a network whose draft this home does not have; " +
+		return nil, usererr.Remedy(
+			usererr.Check.Errorf("the first founder has finished a network whose draft this home does not have"),
 			"ask for its network.json, and check it with `paradox network verify`")
 	}
 

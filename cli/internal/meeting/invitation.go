@@ -37,7 +37,8 @@ func secretOf(key ed25519.PrivateKey, name string) string {
 
 // ParseInvitation reads an invitation: the secret, "@", and the first founder's multiaddr.
 func ParseInvitation(text string) (*Invitation, error) {
-	invalid := usererr.Input.Errorf("this is not an invitation; copy the whole word that `paradox network found` prints")
+	invalid := usererr.Remedy(usererr.Input.Errorf("this is not an invitation"),
+		"copy the whole word that `paradox network found` prints")
 
 	secret, address, _ := strings.Cut(strings.TrimSpace(text), "@")
 	if raw, err := hex.DecodeString(secret); err != nil || len(raw) != secretBytes {

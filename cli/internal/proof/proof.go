@@ -151,8 +151,9 @@ func verifyCAR(f *network.File, data []byte) (*Report, error) {
 		err = errors.New("it names no batch")
 	}
 	if err != nil {
-		return nil, usererr.Input.Errorf("it is neither a receipt (JSON) nor the CAR of a batch: %w; "+
-			"paradox intent show ID --json prints the first, and paradox batch export CID writes the second", err)
+		return nil, usererr.Remedy(
+			usererr.Input.Errorf("it is neither a receipt (JSON) nor the CAR of a batch: %w", err),
+			"paradox intent show ID --json prints the first, and paradox batch export CID writes the second")
 	}
 
 	archive.Root = ledger.CID(roots[0].KeyString())
@@ -161,8 +162,8 @@ func verifyCAR(f *network.File, data []byte) (*Report, error) {
 		return nil, unreadable(f, &archive, client.ErrUnreadable)
 	}
 	if mayNeedAmendment(f, &archive, err) {
-		return nil, unreadable(f, &archive, usererr.Mark(client.ErrUnreadable, fmt.Errorf(
-			"%w; if the network has amended its rules, run `paradox network update`", err)))
+		return nil, unreadable(f, &archive, usererr.Mark(client.ErrUnreadable, usererr.Remedy(err,
+			"if the network has amended its rules, run `paradox network update`")))
 	}
 	if err != nil {
 		return nil, invalid("batch", err)
@@ -281,8 +282,10 @@ func FetchReceipt(ctx context.Context, node *client.Client, id intent.ID) ([]byt
 		return nil, id, err
 	}
 	if s.Accepted == nil && len(s.Confirmed) == 0 {
-		return nil, id, fmt.Errorf("%w: %s has no receipt, because it was not accepted; its state is %s: "+
-			"`paradox intent show` has the reason", usererr.Check, id, s.State)
+		return nil, id, usererr.Advise(
+			fmt.Errorf("%w: %s has no receipt, because it was not accepted; its state is %s", usererr.Check, id,
+				s.State),
+			usererr.Command("see the reason", "intent", "show", id.String()))
 	}
 
 	// The node's hints are left out, since the report shows none of them.

@@ -33,8 +33,10 @@ func Mint(n *intent.Network, text string) (intent.Mint, error) {
 		}
 		symbols = append(symbols, m.Symbol)
 	}
-	return intent.Mint{}, invalid("%q is not a mint of %s; it has %s. If the network has added it, "+
-		"run paradox network update", text, n.Name, strings.Join(symbols, ", "))
+
+	return intent.Mint{}, usererr.Advise(
+		invalid("%q is not a mint of %s; it has %s", text, n.Name, strings.Join(symbols, ", ")),
+		usererr.Command("if the network has added it, update the file", "network", "update"))
 }
 
 // Amount converts an amount in a mint's own unit, such as 1.5, to base units. It never rounds.

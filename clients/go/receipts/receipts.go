@@ -84,7 +84,7 @@ func VerifyAtAnyTime(f *network.File, file []byte) (*Proven, error) {
 func verifyProof(f *network.File, file []byte, fields map[string]json.RawMessage) (p *Proven, signed any, err error) {
 	switch accepted := fieldsOf(fields["accepted"]); {
 	case accepted != nil && accepted["proof"] == nil:
-		return nil, nil, usererr.Input.Errorf("it names a height and has no proof; " +
+		return nil, nil, usererr.Remedy(usererr.Input.Errorf("it names a height and has no proof"),
 			"`paradox receipt verify ID` asks a node for it")
 	case accepted != nil:
 		if p, err = verifyReceipt(f, accepted["proof"]); err != nil {
@@ -121,7 +121,7 @@ func verifyReceipt(f *network.File, data []byte) (*Proven, error) {
 	}
 
 	if len(r.Certificate.Body) == 0 {
-		return nil, usererr.Input.Errorf("it is not a receipt: it has no header; " +
+		return nil, usererr.Remedy(usererr.Input.Errorf("it is not a receipt: it has no header"),
 			"paradox intent show ID --json prints one once the intent is accepted")
 	}
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -42,8 +43,8 @@ func ParseRequest(b []byte) (*Request, error) {
 		return nil, fmt.Errorf("%w: the request to join: %w", ErrMalformed, err)
 	}
 	if r.Key == (intent.Key{}) || r.Sig == (intent.Signature{}) {
-		return nil, fmt.Errorf("%w: this is not a request to join; paradox network join prints one, at the candidate's home",
-			ErrMalformed)
+		return nil, usererr.Remedy(fmt.Errorf("%w: this is not a request to join", ErrMalformed),
+			"paradox network join prints one, at the candidate's home")
 	}
 	return &r, nil
 }

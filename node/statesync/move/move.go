@@ -34,7 +34,8 @@ const (
 )
 
 // errBusy means that the node runs and cannot be asked.
-var errBusy = fmt.Errorf("%w: the node runs; stop it, or let it answer while it runs: paradox config set admin.listen 127.0.0.1:6060, and start it again", storage.ErrLocked)
+var errBusy = usererr.Remedy(fmt.Errorf("%w: the node runs", storage.ErrLocked),
+	"stop it, or let it answer while it runs: paradox config set admin.listen 127.0.0.1:6060, and start it again")
 
 // errOtherRelease means that the listener lacks a route.
 var errOtherRelease = errors.New("admin.listen leads to a node of another release, or to another program; " +
@@ -93,9 +94,10 @@ func parseRefusal(body []byte) error {
 
 // Incomplete returns the error of input that ends before its state begins, for a reason such as "it is empty".
 func Incomplete(reason error) error {
-	return usererr.Mark(keys.ErrDamaged, fmt.Errorf("the file is not a whole move: %w; run `paradox move out` again in "+
-		"the old home. Only if that home is gone, use `paradox keys restore`, which brings the keys but no state, "+
-		"history, votes, waiting intents or webhook's progress", reason))
+	return usererr.Mark(keys.ErrDamaged, usererr.Advise(fmt.Errorf("the file is not a whole move: %w", reason),
+		usererr.Prose("run `paradox move out` again in the old home"),
+		usererr.Prose("only if that home is gone, use `paradox keys restore`, which brings the keys but no state, "+
+			"history, votes, waiting intents or webhook's progress")))
 }
 
 // ReadKeys reads the sealed keys with which a file begins, up to their last line. No two files have the same.

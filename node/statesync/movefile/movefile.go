@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/statesync/duties"
@@ -115,8 +116,8 @@ func (w *chunkWriter) write(kind byte, content []byte) error {
 
 // damaged returns the error of a file that cannot be used.
 func damaged(format string, args ...any) error {
-	return fmt.Errorf("%w: %s; send the whole file again, or run `paradox move out` again in the old home",
-		keys.ErrDamaged, fmt.Sprintf(format, args...))
+	return usererr.Remedy(fmt.Errorf("%w: %s", keys.ErrDamaged, fmt.Sprintf(format, args...)),
+		"send the whole file again, or run `paradox move out` again in the old home")
 }
 
 // readError explains why a read has failed.

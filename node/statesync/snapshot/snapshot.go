@@ -42,7 +42,8 @@ var (
 	ErrHasState = usererr.InUse.Errorf("this node has a state already; a snapshot begins a new one: " +
 		"take another home, or move the data directory away")
 	// ErrHalfImported means that an import was interrupted.
-	ErrHalfImported = errors.New("an import of a snapshot has not ended; run `paradox snapshot import` again")
+	ErrHalfImported = usererr.Remedy(errors.New("an import of a snapshot has not ended"),
+		"run `paradox snapshot import` again")
 	// ErrNothingSettled means that no height is settled yet, so there is nothing to export.
 	ErrNothingSettled = errors.New("no height is settled here yet; a new node needs no snapshot")
 )

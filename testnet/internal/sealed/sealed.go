@@ -136,7 +136,8 @@ type visitor func(name string, content io.Reader) error
 func read(r io.Reader, passphrase string, visit visitor) (sum [sha256.Size]byte, err error) {
 	header := make([]byte, headerSize)
 	if _, err := io.ReadFull(r, header); err != nil || string(header[:len(Magic)]) != Magic {
-		return sum, usererr.Input.Errorf("this is not a testnet's backup, as `paradox testnet backup` writes it")
+		return sum, usererr.Remedy(usererr.Input.Errorf("this is not a testnet's backup"),
+			"use a file that `paradox testnet backup` has written")
 	}
 
 	identity, err := age.NewScryptIdentity(userfile.CleanPassphrase(passphrase))
