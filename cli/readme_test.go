@@ -59,13 +59,13 @@ func TestTheReadmesUsesNameCommands(t *testing.T) {
 	}
 }
 
-// The README's limits are those of a new network, and the documented costs are what `paradox bench settlement` prints.
+// The documented limits are those of a new network, and the costs are what `paradox bench settlement` prints.
 func TestTheReadmesFigures(t *testing.T) {
-	readme, err := os.ReadFile("../README.md")
+	limits, err := os.ReadFile("../docs/limits.md")
 	must(t, err)
 	costs, err := os.ReadFile("../docs/performance.md")
 	must(t, err)
-	text := strings.Join(strings.Fields(string(readme)+string(costs)), " ")
+	text := strings.Join(strings.Fields(string(limits)+string(costs)), " ")
 	var c settlementbench.Costs
 	must(t, json.Unmarshal([]byte(newShell(t).expect(0, "", "bench", "settlement", "--json")), &c))
 
@@ -75,13 +75,13 @@ func TestTheReadmesFigures(t *testing.T) {
 		fmt.Sprintf("up to %s intents that change the balances of up to %s wallets", thousands(p.MaxIntents), thousands(p.MaxWallets)),
 		fmt.Sprintf("at most 2^%d − 1 base units, a memo of %d ASCII characters, and %s to be accepted",
 			bits.Len64(intent.MaxInt), intent.MaxMemo, hour),
-		fmt.Sprintf("begins a height at most %d s after an intent came", p.Tick/1000),
+		fmt.Sprintf("a payment waits up to %d s for the next batch", p.Tick/1000),
 		fmt.Sprintf("%d members, a height every %g s,", c.Rates.Members, c.Rates.Interval),
 		fmt.Sprintf("locks up %s lamports of rent per mint", thousands(int(c.Rents.Entry))),
 		strings.Join(strings.Fields(c.Table()), " "),
 	} {
 		if !strings.Contains(text, want) {
-			t.Errorf("neither README.md nor docs/performance.md has %q, which is what the code has", want)
+			t.Errorf("neither docs/limits.md nor docs/performance.md has %q, which is what the code has", want)
 		}
 	}
 }
