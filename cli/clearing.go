@@ -12,11 +12,11 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/sheets/addressbook"
 	"github.com/phantom-paradox/paradox/sheets/clearing"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 	"github.com/phantom-paradox/paradox/sheets/paymenthistory"

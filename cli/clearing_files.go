@@ -13,11 +13,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/netting/picture"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 // These lie in directories of their own, so that every CSV file in the plan's directory is a sheet.

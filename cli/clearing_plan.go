@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/sheets/clearing"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 )

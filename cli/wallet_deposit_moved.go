@@ -5,12 +5,12 @@ import (
 	"os"
 	"slices"
 
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/committee/succession"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/sheets/journal"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 // oldVaultRemedy ends each error of a deposit into a vault that the wallet may have left.

@@ -6,12 +6,12 @@ import (
 
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/committee/succession"
 	"github.com/phantom-paradox/paradox/node/config"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 // This file keeps the commands of a wallet that has moved from working in the old network unawares.

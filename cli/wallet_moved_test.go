@@ -10,9 +10,9 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 // An emigrant is a home without a node, whose wallet has paid in a network that has a successor.

@@ -17,11 +17,11 @@ import (
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/sheets/garbled"
 	"github.com/phantom-paradox/paradox/sheets/invoicename"
 	"github.com/phantom-paradox/paradox/sheets/lookalike"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 

@@ -11,11 +11,11 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/sheets/invoicename"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
-	"github.com/phantom-paradox/paradox/sheets/networks"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 

@@ -16,10 +16,10 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )

@@ -7,8 +7,8 @@ import (
 	"os"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 // checkOthers compares a payment or an ask with what the home has signed in its other networks. It sets PaidIn, or

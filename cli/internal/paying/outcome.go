@@ -8,9 +8,9 @@ import (
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/filelock"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 // closeWait is how long a command that has ended waits for the outbox.

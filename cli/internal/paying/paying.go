@@ -13,11 +13,11 @@ import (
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 

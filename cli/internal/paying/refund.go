@@ -4,8 +4,8 @@ import (
 	"context"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 // A RefundOrder is a refund that a command wants sent.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 const (

@@ -10907,7 +10907,7 @@ async function followMoves(q, ask) {
   return canReturn ? { latest: next, previous: ask } : { latest: ask, movable: state === "pending" };
 }
 
-// packages/client/dist/standing.js
+// packages/client/dist/prices.js
 function conflict(next, old, shown) {
   const sameMint = old.mint === next.mint;
   switch (`${next.kind} beside ${old.kind}`) {

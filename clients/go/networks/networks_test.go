@@ -8,9 +8,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 func must(t *testing.T, err error) {
