@@ -92,7 +92,7 @@ $(OLDEST)/made: clients/python/requirements-oldest.txt clients/python/.venv/made
 
 x402: build js-build $(OLDEST)/made $(NEXT)/node_modules/.package-lock.json ## the tables of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose), and CALLS=2000 calls with kills (SEED=1)
 	NEXT_TELEMETRY_DISABLED=1 node $(NEXT)/node_modules/next/dist/bin/next build $(NEXT)
-	node --test --test-reporter=spec --test-concurrency=1 $(addprefix clients/js/test/x402/,table.js metered.js kills.js)
+	node --test --test-reporter=spec --test-concurrency=1 $(addprefix clients/js/test/x402/,table.js metered.js kills.js income.js)
 	PYTHONPATH=clients/python:$(OLDEST) clients/python/.venv/bin/python -B -m unittest discover --start-directory clients/python/tests --pattern 'test_x402*.py'
 
 frameworks: build js-packages $(CHROMIUM) $(INITDB) $(PGBOUNCER) ## the packed clients in Next.js, Express and gunicorn, with each job delivered twice (PACKAGES_FROM=another checkout)
