@@ -44,6 +44,34 @@ func TestCommandsAcrossARaisedFee(t *testing.T) {
 	}
 }
 
+// The home keeps the founders' file, at 0.1%, while the network cuts its fee to 0.05%.
+func TestCommandsAfterACutFee(t *testing.T) {
+	t.Parallel()
+
+	n := newPayingNetwork(t)
+	n.must("network", "amend", "--home", filepath.Join(filepath.Dir(n.home), "nodes", "member1"), "--fee-bps=5")
+	n.await("the adoption", func() bool {
+		net, err := n.node.Network(t.Context())
+		return err == nil && len(net.Amendments) == 1
+	})
+
+	payer, key := n.payer("thrifty")
+	to := n.file.FeeOwner.String()
+	pay := []string{"pay", "1", "TUSD", to, key, "-y"}
+
+	n.must(append(pay, "--wait=settled")...)
+	n.must("payout", n.sheet("pay.csv", to+",2,first", to+",4,second"), key, "-y")
+	n.wantBalance(payer.treasury, 20e6-7_003_500)
+
+	n.says(t, 0, []string{"lowered its fee to 0.05%", "paradox network update"}, "balance", key)
+	n.says(t, 0, []string{`"fee":"1000"`}, append(pay, "--offline", "--nonce=9")...)
+
+	liar := n.keeper(feeRaised)
+	n.says(t, 1, []string{"0.0005 TUSD", "refused the lower fee", "0.001 TUSD"},
+		"pay", "1", "TUSD", to, key, "-y", "--memo=rent", "--reference=rent", "--node", liar.address)
+	liar.wantOneNonce(t)
+}
+
 // raisedFee is a network that has raised its fee. Its home has the founders' file.
 type raisedFee struct {
 	*payingNetwork
