@@ -275,8 +275,13 @@ export class Call {
   private async renew(): Outcome {
     const { inquiry, intent: old } = this;
 
+    // A node may have kept the signature whose fee it has refused, so a failure does not mean that nothing is paid.
+    const doubt = (error: unknown): never => {
+      throw this.isFeeRefused && isParadoxError(error) ? uncertainError(this.record, error) : error;
+    };
+
     // A wallet is not asked for a signature that a proof makes useless.
-    const { isFree } = await inquiry.nonces(old.from, signingKey(old));
+    const { isFree } = await inquiry.nonces(old.from, signingKey(old)).catch(doubt);
     const sent = isFree(old.nonce) ? undefined : await this.seek();
     if (sent !== undefined) {
       return sent;
@@ -293,7 +298,7 @@ export class Call {
     if ((await inquiry.now()) <= old.created) {
       await inquiry.settings.clock.sleep(1000, inquiry.signal); // Within one second, the bytes would be the same.
     }
-    await this.sign(await this.draft(this.plan!.nonce ?? old.nonce));
+    await this.draft(this.plan!.nonce ?? old.nonce).then((draft) => this.sign(draft)).catch(doubt);
     return this.submit(false);
   }
 

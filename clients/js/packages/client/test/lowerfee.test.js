@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
+import { PARADOX_ERROR__CLIENT__UNCERTAIN } from '@phantom-paradox/core';
 
 import { reportRate } from './fees.js';
 import { fakeClock, fakeNodes, file, mint, signerOf } from './fake.js';
@@ -45,3 +46,23 @@ test('the fee of a payment with shares is on its whole price', async () => {
   const client = device(createMemoryStore(), { ...file, amendments: [{ height: 1, time: file.time, version: 5 }], version: 5, founding: file });
   assert.equal((await client.pay({ ...wish, shares: { [signerOf('platform').address]: '10%' }, reference: 'order' })).signed.fee, 500n);
 });
+
+for (const failure of ['the wallet declines', 'the node goes down']) {
+  test(`a payment whose lower fee is refused is uncertain if ${failure} before its second signature`, async () => {
+    const { ledger, client } = standingWorld();
+    reportRate(ledger, 5);
+
+    const kept = [];
+    const { admit, handle } = ledger;
+    ledger.admit = (intent) => kept.push(intent) && { code: 'bad_fee' };
+    const isDown = () => kept.length > 0 && failure === 'the node goes down';
+    ledger.handle = (...request) => (isDown() ? Promise.reject(new TypeError('it is down')) : handle.apply(ledger, request));
+    const sign = (request) => (kept.length > 0 ? Promise.reject(new Error('declined')) : wish.signer.sign(request));
+    const pay = () => client.pay({ ...wish, signer: { address: wish.signer.address, sign }, reference: 'order' });
+    await assert.rejects(pay(), { code: PARADOX_ERROR__CLIENT__UNCERTAIN });
+
+    Object.assign(ledger, { admit, handle });
+    ledger.submit(kept);
+    assert.deepEqual([(await pay()).signed.fee, ledger.settled('pay').length], [500n, 1]);
+  });
+}
