@@ -14584,7 +14584,10 @@ var Call = class {
   }
   async renew() {
     const { inquiry, intent: old } = this;
-    const { isFree: isFree2 } = await inquiry.nonces(old.from, signingKey(old));
+    const doubt2 = (error) => {
+      throw this.isFeeRefused && isParadoxError(error) ? uncertainError(this.record, error) : error;
+    };
+    const { isFree: isFree2 } = await inquiry.nonces(old.from, signingKey(old)).catch(doubt2);
     const sent = isFree2(old.nonce) ? void 0 : await this.seek();
     if (sent !== void 0) {
       return sent;
@@ -14598,7 +14601,7 @@ var Call = class {
     if (await inquiry.now() <= old.created) {
       await inquiry.settings.clock.sleep(1e3, inquiry.signal);
     }
-    await this.sign(await this.draft(this.plan.nonce ?? old.nonce));
+    await this.draft(this.plan.nonce ?? old.nonce).then((draft) => this.sign(draft)).catch(doubt2);
     return this.submit(false);
   }
   /** Throws if no nonce may tie a further signature to those of the record. */
