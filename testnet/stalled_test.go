@@ -5,6 +5,7 @@ package testnet
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -28,6 +29,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -56,7 +58,9 @@ func TestAMemberStaysSmallAmongStalledClients(t *testing.T) {
 		people := r.settings.wallets().Traders
 		s := &siege{t: t, running: r, from: people[0], to: people[1]}
 
-		requests := append(stalledRequests(), stalledRequest{"unread CAR files", s.largeDownload(ctx)})
+		download, settled := s.largeDownload(ctx)
+		requests := append(stalledRequests(), stalledRequest{"unread CAR files", download},
+			stalledRequest{"unread lists of statuses", statusesRequest(settled[:wire.MaxStatuses])})
 
 		for _, c := range requests {
 			s.beside(ctx, c.name, s.stallHTTP(ctx, c.text))
@@ -98,8 +102,16 @@ func stalledRequests() []stalledRequest {
 	}
 }
 
-// largeDownload settles full bundles of payments, and returns the request for the largest CAR file among their batches.
-func (s *siege) largeDownload(ctx context.Context) (request string) {
+// statusesRequest returns the request for the statuses of some intents.
+func statusesRequest(ids []intent.ID) string {
+	body, _ := json.Marshal(wire.StatusIDs{IDs: ids}) // Every id has a text.
+
+	return fmt.Sprintf("POST /api/statuses HTTP/1.1\r\nHost: node\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
+}
+
+// largeDownload settles full bundles of payments. It returns the request for the largest CAR file among their batches,
+// and their ids.
+func (s *siege) largeDownload(ctx context.Context) (request string, ids []intent.ID) {
 	check := func(err error) {
 		if err != nil {
 			s.t.Fatal(err)
@@ -123,7 +135,11 @@ func (s *siege) largeDownload(ctx context.Context) (request string) {
 		signed, err := intent.Sign(s.from.Key, net, *made)
 		check(err)
 
+		id, err := signed.ID(net)
+		check(err)
+
 		list = append(list, signed)
+		ids = append(ids, id)
 	}
 
 	var last client.Result
@@ -157,7 +173,7 @@ func (s *siege) largeDownload(ctx context.Context) (request string) {
 
 	s.t.Logf("the CAR file has %d KiB", largest>>10)
 
-	return strings.Repeat(request, 10)
+	return strings.Repeat(request, 10), ids
 }
 
 // A stalledConn is a connection or a stream.
