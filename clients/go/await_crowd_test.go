@@ -2,9 +2,11 @@ package client
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -268,4 +270,97 @@ func TestTheWaitsForRequestsShareTheirPolls(t *testing.T) {
 			t.Errorf("got %d requests at the end of the height, want at most 30", got)
 		}
 	})
+}
+
+func TestAWaitForARequestSearchesAgainAfterAFailure(t *testing.T) {
+	withCrowd(t, func(ctx context.Context, t *testing.T, n *busyNode, waits *crowd) {
+		const count = 40
+
+		paid := n.known[n.add(count)[0]]
+
+		var isFailing atomic.Bool
+
+		c := n.client("node").WithTransport(inMemory(func(w http.ResponseWriter, r *http.Request) {
+			if isFailing.Load() && !strings.HasSuffix(r.URL.Path, "/history") {
+				w.WriteHeader(http.StatusBadGateway)
+			} else {
+				n.serve(w, r)
+			}
+		}))
+
+		for k := range 2 * count { // Half of them stay unpaid, so that the watch goes on.
+			r := &Request{To: *paid.To, Mint: *paid.Mint, Amount: paid.Amount, Reference: strconv.Itoa(k + 1)}
+			waits.start(func() error {
+				_, err := c.AwaitPayment(ctx, n.file, r)
+				return err
+			})
+		}
+
+		waits.wantEnded(t, 10*time.Second, 0)
+		isFailing.Store(true)
+		n.settle()
+		waits.wantEnded(t, 5*time.Second, 0)
+		isFailing.Store(false)
+		waits.wantEnded(t, 3*time.Second, count)
+	})
+}
+
+func TestAKnownHintHidesNoOther(t *testing.T) {
+	w := &requestWait{countsUnsettled: true, hints: make(chan hint, 1)}
+	tooSmall := hint{id: intent.ID{1}, isUnsettled: true}
+
+	w.tell([]hint{tooSmall})
+	<-w.hints
+
+	w.hasSearched = true
+	if w.tell([]hint{tooSmall, {id: intent.ID{2}}}); w.hasSearched {
+		t.Error("got no search for a second payment, want one")
+	}
+}
+
+func TestTheDeadlineOfOneCallSpoilsNoSharedNonces(t *testing.T) {
+	for name, first := range map[string]inMemory{
+		"a rate limit": func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Retry-After", "1")
+			w.WriteHeader(http.StatusTooManyRequests)
+		},
+		"a lie that no other node has checked": func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Host == "first" {
+				json.NewEncoder(w).Encode(Nonce{})
+			} else {
+				<-r.Context().Done()
+			}
+		},
+	} {
+		withCrowd(t, func(ctx context.Context, t *testing.T, n *busyNode, calls *crowd) {
+			began := time.Now()
+			c := n.client("first", "second")
+			n.box.node = c.WithTransport(inMemory(func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Host == "first" {
+					time.Sleep(50 * time.Millisecond)
+				}
+
+				if time.Since(began) < 100*time.Millisecond {
+					first(w, r)
+				} else {
+					n.serve(w, r)
+				}
+			}))
+			n.box.node.waits.parked.Store(manyWaits)
+
+			hasty, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
+			defer cancel()
+
+			ask := func(ctx context.Context) (nonceOpinions, error) {
+				return (&call{Outbox: n.box}).noncesFor(ctx, nonceKey{}, []*job{{}})
+			}
+
+			calls.Go(func() { ask(hasty) })
+			synctest.Wait()
+
+			if got, err := ask(ctx); err != nil || got.shared.Next == 0 {
+				t.Errorf("%s: got %+v and %v, want a free nonce", name, got.shared, err)
+			}
+		})
+	}
 }

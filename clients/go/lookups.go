@@ -153,6 +153,16 @@ func (l *lookup) result(ctx context.Context, c *Client) (*IntentStatus, error) {
 	return l.status, l.err
 }
 
+// isLate waits for the answer, and reports whether the lookup has run out of time instead.
+func (l *lookup) isLate(ctx context.Context) bool {
+	select {
+	case <-l.done:
+		return errors.Is(l.err, errSlow)
+	case <-ctx.Done():
+		return false
+	}
+}
+
 // run sends lists until the queue is empty. Each list goes to the same node first.
 func (q *lookupQueue) run(c Client, first int) {
 	c.current = new(atomic.Int32)

@@ -29,7 +29,7 @@ type nonceAnswer struct {
 
 	opinions nonceOpinions
 	err      error
-	// isAbandoned reports whether err is only due to the caller that has asked, which has left.
+	// isAbandoned reports whether the caller that has asked has left, perhaps before a second node had answered.
 	isAbandoned bool
 	// wishes counts those that have used it. The lock of its sharedNonces guards it.
 	wishes int
@@ -46,11 +46,14 @@ func (c *call) noncesFor(ctx context.Context, key nonceKey, jobs []*job) (nonceO
 	for shares && !slices.ContainsFunc(jobs, needsFresh) && ctx.Err() == nil {
 		a, isNew := c.nonces.latest(key)
 		if isNew {
-			a.opinions, a.err = c.node.agreedNonces(ctx, key, len(jobs))
+			shared, release := whileAny([]context.Context{ctx}) // A near deadline would not wait for a rate limit.
+			a.opinions, a.err = c.node.agreedNonces(shared, key, len(jobs))
 			a.wishes = len(jobs)
-			a.isAbandoned = a.err != nil && ctx.Err() != nil
+			a.isAbandoned = ctx.Err() != nil
 
-			if a.err != nil {
+			release()
+
+			if a.err != nil || a.isAbandoned {
 				c.nonces.forget(key)
 			}
 

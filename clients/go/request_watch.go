@@ -43,8 +43,8 @@ type requestWait struct {
 	countsUnsettled bool
 	// hasSearched reports whether it has begun a search since the watch has known the top of the history.
 	hasSearched bool
-	// hinted is the last payment that it was told of.
-	hinted hint
+	// hinted has the last payments that it was told of.
+	hinted []hint
 
 	// hints and turn have room for one value each. A turn means that the wait should search for itself.
 	hints chan hint
@@ -149,11 +149,11 @@ func (watch *payeeWatch) giveTurns(count int) {
 // tell passes on the payments with a wait's reference. If it cannot take them all, the wait needs a search.
 func (w *requestWait) tell(news []hint) {
 	news = only(news, func(h hint) bool { return w.countsUnsettled || !h.isUnsettled })
-	if len(news) == 0 || news[0] == w.hinted {
+	if len(news) == 0 || slices.Equal(news, w.hinted) {
 		return
 	}
 
-	w.hinted = news[0]
+	w.hinted = news
 
 	if !trySend(w.hints, news[0]) || len(news) > 1 {
 		w.hasSearched = false

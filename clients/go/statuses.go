@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"iter"
 	"net/http"
@@ -30,21 +31,29 @@ func lacksRoute(status int) bool {
 // A node that cannot answer for many intents at once counts as down, unless there are at most four.
 func (c *Client) Statuses(ctx context.Context, ids []intent.ID) iter.Seq2[*IntentStatus, error] {
 	return func(yield func(*IntentStatus, error) bool) {
-		for part := range slices.Chunk(ids, wire.MaxStatuses) {
-			var queued []*lookup
-			if len(ids) > fewWaits {
-				queued = c.queue().add(ctx, c, part)
-			}
+		var queued []*lookup
 
-			for k, id := range part {
-				ask := func() (*IntentStatus, error) { return c.statusAlone(ctx, id, "") }
-				if queued != nil {
-					ask = func() (*IntentStatus, error) { return queued[k].result(ctx, c) }
-				}
-
-				if !yield(ask()) {
+		for k, id := range ids {
+			if len(ids) <= fewWaits {
+				if !yield(c.statusAlone(ctx, id, "")) {
 					return
 				}
+
+				continue
+			}
+
+			if len(queued) == 0 {
+				queued = c.queue().add(ctx, c, ids[k:min(k+wire.MaxStatuses, len(ids))])
+			}
+
+			s, err := queued[0].result(ctx, c)
+			if !yield(s, err) {
+				return
+			}
+
+			// A node cuts a costly list short, so the rest can run out of time in the queue while there is progress.
+			if queued = queued[1:]; len(queued) > 0 && !errors.Is(err, errSlow) && queued[0].isLate(ctx) {
+				queued = nil
 			}
 		}
 	}

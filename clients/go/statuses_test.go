@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/wire"
@@ -156,6 +157,28 @@ func FuzzListAnswer(f *testing.F) {
 			if _, err := json.Marshal(entry.status); err != nil || (entry.status == nil) == (entry.err == nil) {
 				t.Errorf("got %+v and %v, want either an error or a status with valid JSON", entry, err)
 			}
+		}
+	})
+}
+
+// An honest node cuts a list whose intents are of many heights.
+func TestStatusesOutlastsListsThatAreCutShort(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newBusyNode(t)
+		ids := n.add(12)
+		n.settle()
+
+		n.falsify = func(list *wire.Statuses) { list.Statuses = list.Statuses[:1] }
+		c := n.client("liar").WithTransport(inMemory(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == pathStatuses {
+				time.Sleep(answerWait / 3)
+			}
+
+			n.serve(w, r)
+		}))
+
+		if errs := n.provenInList(c, ids); errors.Join(errs...) != nil || len(errs) != len(ids) {
+			t.Errorf("got %v, want all %d proven", errs, len(ids))
 		}
 	})
 }
