@@ -156,7 +156,7 @@ function describeStage(link, { name, session }) {
  */
 function describeConsent(link, stage) {
   const { mint, per, maxVolume, shares } = link;
-  const limit = `${describePrice({ amount: maxVolume, per }, mint)} (the price, with room for the fee) until ${describeDay(termOf(link, stage).ends)}`;
+  const limit = `${describePrice({ amount: maxVolume, per }, mint)} (the price, and a margin in case the fee rises) until ${describeDay(termOf(link, stage).ends)}`;
   const parts = shares ? " The seller can change who gets what, but only among these addresses." : "";
   const opening = stage.name === "over" ? "If you subscribe again, you" : "You";
   return `${opening} allow the seller to take up to ${limit}, without asking again.${parts} You can cancel at any time.`;

@@ -114,11 +114,11 @@ export function explainTopUp(price, topUp) {
     return `Your deposit of ${money(begunFor(price), mint)} has begun. The page asks for it again only if it does not arrive.`;
   }
 
-  const source = `Payments come from your balance here, so ${money(topUp, mint)} first moves there from your wallet.`;
+  const source = `Payments come from your balance on this payment network, so ${money(topUp, mint)} first moves there from your wallet.`;
   const rent = sol(((entryRent.most + milliSol - 1n) / milliSol) * milliSol);
   return heldOf(mint)?.entry
     ? `${source} You confirm twice.`
-    : `${source} You confirm three times, because this also opens your account, for up to ${rent} (Solana's own coin).`;
+    : `${source} You confirm three times, because this also opens your account with the network, for up to ${rent} (Solana's own coin).`;
 }
 
 /** @param {Order} order */
