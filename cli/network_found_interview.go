@@ -335,7 +335,7 @@ func (v *interview) capacities() []question {
 		},
 	}, {
 		open: v.flags.MaxItems == 0,
-		text: fmt.Sprintf("The items that one issuer can ever make, at most %d; this cannot be raised later [%d]",
+		text: fmt.Sprintf("The items that one issuer can make, at most %d; an amendment can raise this [%d]",
 			network.MaxItems, cmp.Or(p.MaxItems, network.DefaultParams().MaxItems)),
 		take: func(n *networkFoundCmd, answer string) (err error) {
 			n.MaxItems, err = strconv.Atoi(cmp.Or(answer, "0"))
