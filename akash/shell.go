@@ -198,7 +198,7 @@ func parseResult(frame, stderr []byte, printed bool) error {
 		return fmt.Errorf("%w: its result is unreadable", ErrShell)
 	case result.Message != "":
 		return usererr.Advise(fmt.Errorf("%w: %s", ErrShell, printable(result.Message)),
-			usererr.Command("check that the container is running", "akash", "status"))
+			usererr.Command("it needs a running container, so check the deployment", "akash", "status"))
 	case *result.Code != 0:
 		text := strings.ReplaceAll(strings.TrimSpace(string(stderr)), "\n", " ")
 		return &ExitError{Code: *result.Code, Stderr: sanitizeLine(text)}

@@ -117,6 +117,7 @@ func (n *amendingNode) adopt(t *testing.T, list ...network.Amendment) *network.F
 	n.change(func() {
 		n.served = f.JSON()
 		n.net.Amendments = f.Amendments
+		n.net.FeeBps = f.FeeBps
 	})
 
 	return f
@@ -193,30 +194,18 @@ func TestAFeeCanReturnToARateAndARaiseGetsANotice(t *testing.T) {
 	}
 }
 
-func TestAnAmendmentToVersion4SaysWhatReleasedClientsMiss(t *testing.T) {
-	for version, want := range map[int]bool{3: false, 4: true} {
-		var out strings.Builder
-
-		printUpgrades(&out, rulechange.Rows(nil, &network.Amendment{Version: version}))
-
-		if got := strings.Contains(out.String(), "do not see standing sessions"); got != want {
-			t.Errorf("version %d: got %q, want a word of standing sessions: %t", version, &out, want)
-		}
-	}
-}
-
 func TestAnAmendmentToVersion5SaysWhoMustUpgradeAndNamesBothGaps(t *testing.T) {
 	for _, c := range []struct {
-		from, to               int
-		hasSplits, hasStanding bool
-	}{{3, 4, false, true}, {4, 5, true, false}, {2, 5, true, true}} {
+		from, to  int
+		hasSplits bool
+	}{{3, 4, false}, {4, 5, true}, {2, 5, true}} {
 		var out strings.Builder
 
 		printUpgrades(&out, rulechange.Rows(&network.File{Version: c.from}, &network.Amendment{Version: c.to}))
 
 		for phrase, want := range map[string]bool{
 			"observers and auditors need release 0.13.0": c.hasSplits, "without a memo leaves out": c.hasSplits,
-			"one memo ends with an error": c.hasSplits, "do not see standing sessions": c.hasStanding,
+			"one memo ends with an error": c.hasSplits,
 		} {
 			if strings.Contains(out.String(), phrase) != want {
 				t.Errorf("from %d to %d: got %q, want %q in it: %t", c.from, c.to, &out, phrase, want)

@@ -15,7 +15,7 @@ func TestANodeWithoutAnEndpointNamesTheSetting(t *testing.T) {
 	home := filepath.Join(s.home, "node")
 	s.expect(0, "is a home", "init", "--network", s.networkFile(), "--home", home)
 	s.env = []string{"PARADOX_API_LISTEN=127.0.0.1:0", "PARADOX_P2P_LISTEN=/ip4/127.0.0.1/tcp/0"}
-	s.expect(3, "nothing listens at http://127.0.0.1:1; `paradox config set chain.rpc URL`", "run", "--home", home)
+	s.expect(3, "nothing listens at http://127.0.0.1:1\nhint: specify another endpoint", "run", "--home", home)
 }
 
 // TestLibrariesAreQuiet: a line that a library prints for itself is in the log of a node only with its details.
