@@ -125,7 +125,7 @@ func (d *drawnTenant) insist(command string, more ...string) {
 			command = "deploy"
 		case code == 0, command == "close" && says("has no deployment on Akash"):
 			return
-		case says("may have expired"), says("Use a key of the project") && !d.hasCurrentKey():
+		case says("may have expired"), says("use a key of the project") && !d.hasCurrentKey():
 			d.useKey(d.server.CurrentKey())
 		case says("close --forget") && len(d.billed()) == 0: // The tenant has looked at the Console's website.
 			d.insist("close", "--forget")

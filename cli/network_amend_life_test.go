@@ -97,7 +97,7 @@ paradox withdraw TUSD --key bob.json --yes --network founded.json 2>&1 | sed 's/
 paradox vault status --network founded.json
 paradox history --network founded.json
 paradox network members --network founded.json`)
-	friend.hasSaid("1000 EURC", "run paradox network update", "unknown 2", "false decimals 4", "deposited 7 EURC",
+	friend.hasSaid("1000 EURC", "has added it, update the file", "unknown 2", "false decimals 4", "deposited 7 EURC",
 		"run `paradox network update`", "shown 1", "verified 1", "balance: warning: this leaves out 2000000 base units",
 		"withdraw: warning: this leaves out 2000000 base units")
 
