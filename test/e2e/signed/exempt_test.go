@@ -11,7 +11,7 @@ var exempt = map[string]string{
 	`node/statesync/movefile\.\w+`:                 ownDisk,
 	`clients/go\.mark`:                             ownDisk,
 	`node/history/archive\.Published`:              ownDisk,
-	`node/(mempool|records)\.\w+`:                  ownDisk,
+	`node/(earnings|mempool|records)\.\w+`:         ownDisk,
 	`node/statesync/move/unsettled\.\w+`:           ownDisk,
 	`storage/pinning\.remotePin`:                   ownDisk,
 	`chain/internal/settling\.planner`:             computes,
