@@ -40,7 +40,11 @@ after(async () => {
 // look opens a page that writes down what goes wrong on it and what it asks for.
 async function look (t, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, ...options })
-  t.after(() => context.close(), bounded)
+  t.after(async () => {
+    // A page keeps polling, and a route that is still answering it would throw once the context has closed.
+    for (const open of context.pages()) await open.unrouteAll({ behavior: 'ignoreErrors' })
+    await context.close()
+  }, bounded)
   context.setDefaultTimeout(deadline)
   const page = await context.newPage()
   const errors = []

@@ -44,7 +44,7 @@ test('the game says what has happened to money and cups', { timeout: 5 * deadlin
     const auction = await until(async () => (await ben.view()).auctions[0]);
     await ben.bid(auction);
 
-    await sees(ann, 'Press Sell to take it.');
+    await sees(ann, /Press Sell by .+ to take it\./);
 
     // The page keeps getting the view from before the sale, as from a server that is slow to learn of it.
     const earlier = await (await ann.waitForResponse('**/view')).json();
