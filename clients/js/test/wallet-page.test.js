@@ -195,7 +195,8 @@ const pay = async (page, amount) => {
   await page.locator('#pay [name=amount]').fill(amount);
   await page.getByRole('button', { name: 'Pay', exact: true }).click();
 };
-const settled = (page) => page.locator('#intents li', { hasText: 'It is settled' }).first().waitFor();
+// Only what the page has followed has an id. The other rows come from the history, which has the payments of other tests.
+const settled = (page) => page.locator('#intents li[data-id]', { hasText: 'It is settled' }).first().waitFor();
 // The page can show the effect of a transaction while it still waits for it, and it signs nothing else until then.
 const press = async (page, name, within = page) => {
   await page.locator('#signing').waitFor({ state: 'hidden' });
