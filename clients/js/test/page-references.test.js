@@ -158,7 +158,7 @@ test('an unchanged form pays nothing from another account, or once the storage h
   const page = await open(t);
   await fill(page, 'lease');
   await pressInTunnel(page, 'Pay', 'answer');
-  await sees(page, '#intents li', 'It is settled');
+  await sees(page, '#intents li', /lease.*It is settled/);
 
   await press(page, 'Disconnect');
   await page.getByRole('button', { name: 'Practice wallet' }).click();
@@ -234,7 +234,7 @@ async function openAfterUpgrade (t, memo, loses, named) {
   }, { named, known: false, cited: true });
 
   await page.reload();
-  await (loses === 'answer' ? sees(page, '#intents li', 'It is settled') : sees(page, '#unsent li', memo));
+  await (loses === 'answer' ? sees(page, '#intents li', new RegExp(`${memo}.*It is settled`)) : sees(page, '#unsent li', memo));
   await fill(page, memo);
   await press(page, 'Pay');
   await sees(page, '#entry-text', 'You have signed an equal payment before');
@@ -307,7 +307,7 @@ test("a copy of the page has its node's key in no link and no error", bounded, a
   const page = await open(t, { prepare });
   await fill(page, 'copy');
   await press(page, 'Pay');
-  await sees(page, '#intents li', 'It is settled');
+  await sees(page, '#intents li', /copy.*It is settled/);
   await assertNoKey(page);
 
   await page.route('**/api/user/nonce*', (route) => route.fulfill({ json: { next: 'nonsense' } }));

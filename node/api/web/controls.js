@@ -21,6 +21,17 @@ export function say(element, text) {
   if (element.textContent !== plain(text)) element.replaceChildren(...unbroken(plain(text)));
 }
 
+/**
+ * Shows a page's title. A new one is scrolled into view, because the button that caused it can be a screen below.
+ * @param {HTMLElement} element
+ * @param {string} text
+ */
+export function sayTitle(element, text) {
+  const isNew = element.textContent !== plain(text);
+  say(element, text);
+  if (isNew) element.scrollIntoView({ block: "nearest" });
+}
+
 /** @param {string} id */
 export const formAt = (id) => /** @type {HTMLFormElement} */ (at(id));
 

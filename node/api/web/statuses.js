@@ -50,7 +50,7 @@ function explainPending({ why, intent, progress }) {
   if (why === undefined) return progress?.next === "buyer" ? undefined : isOnItsWay;
   if (intent?.kind === "ask") return undefined;
   if (why.code !== "deferred") return why.stalled && !why.code.includes("ask") ? undefined : waits[why.code];
-  return intent?.kind === "revoke" ? "It takes effect with the next settlement." : isOnItsWay;
+  return intent?.kind === "revoke" ? undefined : isOnItsWay; // The client knows whether the key is already stopped.
 }
 
 /**

@@ -4,7 +4,7 @@ import { connected, onState, readState, signer, state } from "./account.js";
 import { onActivity } from "./activity.js";
 import { drawFacts, drawHeading, drawReturn } from "./bill.js";
 import { charges, describeEnded, onCharges } from "./charges.js";
-import { buttonAt, say, short, showRows } from "./controls.js";
+import { buttonAt, say, sayTitle, short, showRows } from "./controls.js";
 import { at } from "./dom.js";
 import { describeReceiveOnly, isClosing, refuseReceiveOnly } from "./entry.js";
 import { units } from "./figures.js";
@@ -338,7 +338,7 @@ function draw() {
   document.body.dataset.checkout = lacks ? "short" : name === "active" && !unpaid ? "done" : "open";
   if (lacks) watchFunding();
 
-  say(at("subscribe-title"), titleOf(link, stage, unpaid));
+  sayTitle(at("subscribe-title"), titleOf(link, stage, unpaid));
   say(at("subscribe-state"), describeStage(link, stage));
   showRows(at("subscribe-short"), unpaid ? drawShortfall(unpaid) : []);
   drawTerms(link, stage, lacks || unpaid !== undefined || Boolean(deposit?.topUp));

@@ -400,7 +400,7 @@ function describeState(status: IntentStatus, network?: Network): string {
         : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
     case 'pending':
       if (status.intent?.kind === 'revoke' && status.why?.code === 'deferred' && status.why.detail.startsWith(keyIsStopped)) {
-        return 'The network takes nothing more from the key, and its sessions end with the next height.';
+        return 'The network takes nothing more from the key, and its sessions end with the next settlement.';
       }
       if (status.why?.detail === movingDetail) {
         return `It waits: ${movingDetail}.`;
