@@ -36,4 +36,6 @@ func (be *Backend) NewSales(catalogues func() *catalogue.Set) *sales.Index {
 func (be *Backend) Royalty(item string) (uint16, error) { return query.RoyaltyOf(be.queries, item) }
 
 // ItemsNamed returns the items of any issuer that have a name, for the pages' search.
-func (be *Backend) ItemsNamed(name string) ([]string, error) { return query.ItemsNamed(be.queries, name) }
+func (be *Backend) ItemsNamed(name string) ([]string, error) {
+	return query.ItemsNamed(be.queries, name)
+}
