@@ -25,7 +25,7 @@ func must(t *testing.T, err error) {
 func fileOf(t *testing.T, name string, cluster byte) *network.File {
 	t.Helper()
 
-	text, err := os.ReadFile("../../docs/spec/vectors/network.json")
+	text, err := os.ReadFile("../../../docs/spec/vectors/network.json")
 	must(t, err)
 
 	var vectors struct{ File json.RawMessage }

@@ -34,6 +34,7 @@ func (v strangersVault) Events(after, to uint64) (list []ledger.Event, _ error) 
 func walkStrangers(ctx context.Context, costly slots, events uint64, onRead func()) error {
 	config := Config{Node: &view.Node{File: new(network.File)}, Vault: strangersVault{onRead: onRead}}
 	h := &history{rd: &Reader{Config: config, costly: costly}, from: moment{event: events}, out: new(wire.History)}
+	h.key[0] = 1 // The zero key is the empty file's fee owner.
 
 	return h.collect(ctx)
 }

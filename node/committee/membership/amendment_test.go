@@ -117,7 +117,7 @@ func TestApprovalsOfAmendmentsComeLastAndHaveTheirOwnBucket(t *testing.T) {
 	}
 
 	err = disk.members.Iterate(nil, func(_, value []byte) bool {
-		if a, err := Parse(value); err != nil || isAmendment(a) {
+		if a, err := Parse(value); err != nil || a.Change.Amend != nil {
 			t.Errorf("got %+v, %v in the bucket %s, want only changes of members", a, err, bucketName)
 		}
 
