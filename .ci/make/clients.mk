@@ -1,5 +1,5 @@
 ##@ Clients and pages
-.PHONY: js js-quick js-quick-live js-quick-driven game game-life js-checks js-packages js-build python x402 frameworks postgres postgres-quick postgres-life postgres-deps web firefox screenshot openapi solana
+.PHONY: js js-quick game game-life js-checks js-packages js-build python x402 frameworks postgres postgres-quick postgres-life postgres-deps web firefox screenshot openapi solana
 
 # make test-all runs clients/testdata/scenarios.json against the Go client and the command line.
 SCENARIOS = .ci/gotest -count 1 -timeout 20m -run '^TestOneCallIsOnePayment$$' ./cli
@@ -16,15 +16,25 @@ js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## the Jav
 	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) NGINX=$(NGINX) npm run test:live --prefix clients/js
 
 js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## make js with only sessions, the peers, the wallet page, the game's server, x402 and the payment scenarios on a real network
-	$(MAKE) --no-print-directory --keep-going -j 2 js-quick-live js-quick-driven
+	$(MAKE) --no-print-directory --keep-going -j 2 $(JS_QUICK)
 
-# The two halves of js-quick mostly wait for their networks, so they run at once.
-js-quick-live:
+# The parts of js-quick mostly wait for their networks, so two run at once. The longest come first, so that both
+# lanes end at about the same time.
+JS_QUICK = js-quick-wallet js-quick-driven js-quick-pages js-quick-servers js-quick-x402
+.PHONY: $(JS_QUICK)
+
+js-quick-wallet:
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/page-references.test.js test/x402.test.js
+
+js-quick-servers:
 	node --test --test-reporter=spec --test-concurrency=1 clients/js/test/payable.test.js clients/js/test/budgets.test.js clients/js/test/game-server.test.js clients/js/test/agent-wallet.test.js
+
+js-quick-pages:
 	CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec --test-concurrency=1 clients/js/test/page-amounts.test.js clients/js/test/page-standing.test.js clients/js/test/page-fee.test.js
 	QUICK=1 CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec clients/js/test/page-shares.test.js
 	QUICK=1 CHROMIUM=$(CHROMIUM) NGINX=$(NGINX) node --test --test-reporter=spec clients/js/test/peers.test.js
+
+js-quick-x402:
 	QUICK=1 node --test --test-reporter=spec --test-concurrency=1 clients/js/test/x402/table.js clients/js/test/x402/metered.js
 
 js-quick-driven:
