@@ -39,7 +39,7 @@ done
 	}
 
 	r.types(commands)
-	r.hasSaid("Nothing was signed or sent", "Programs that are paid should upgrade", "has added the purse of EURC",
+	r.hasSaid("Nothing was signed or sent", "Programs that receive payments should upgrade", "has added the purse of EURC",
 		"waits         amend mint EURC", "now has 1 amendment", "which an amendment has added as EURC", "is settled",
 		"12.5 EURC")
 

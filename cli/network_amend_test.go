@@ -151,7 +151,7 @@ func TestOperatorsApproveAndWithdrawAnAmendment(t *testing.T) {
 	for _, want := range []string{
 		"Every node and auditor must have upgraded", "paradox network amend --max-items=4096 --settler-share=2500\n",
 	} {
-		if !strings.Contains(out, want) || strings.Contains(out, "Programs that are paid") {
+		if !strings.Contains(out, want) || strings.Contains(out, "Programs that receive payments") {
 			t.Errorf("got\n%s\nwant %q, and no word of programs", out, want)
 		}
 	}
