@@ -30,7 +30,8 @@ func TestAnOlderFileDoesNotLendItsVoteLogToANewerOne(t *testing.T) {
 		return file.Bytes()
 	}
 	in := func(to *config.Config, file []byte, pass string) error {
-		_, _, err := new(move.Options).In(to, c.file, bytes.NewReader(file), func(string) (string, error) { return pass, nil })
+		_, _, err := new(move.Options).In(to, c.file, bytes.NewReader(file),
+			func(string) (string, error) { return pass, nil })
 		return err
 	}
 	newHome := func() *config.Config { return &config.Config{Home: filepath.Join(t.TempDir(), "volume")} }

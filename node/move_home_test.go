@@ -184,7 +184,8 @@ func TestAMoveRefusesWhatWouldDoHarm(t *testing.T) {
 	}
 
 	home := &config.Config{Home: t.TempDir()}
-	if _, _, err := new(move.Options).In(home, c.file, bytes.NewReader(file.Bytes()), someWords); !errors.Is(err, ledger.ErrSnapshot) {
+	if _, _, err := new(move.Options).In(home, c.file, bytes.NewReader(file.Bytes()),
+		someWords); !errors.Is(err, ledger.ErrSnapshot) {
 		t.Errorf("a state that its certificate does not sign: got %v, want %v", err, ledger.ErrSnapshot)
 	}
 

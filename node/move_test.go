@@ -109,7 +109,8 @@ func TestAMemberMovesToAnotherHome(t *testing.T) {
 		}
 	}
 
-	k, _, err := new(move.Options).In(volume, c.file, bytes.NewReader(text), func(string) (string, error) { return "some words", nil })
+	k, _, err := new(move.Options).In(volume, c.file, bytes.NewReader(text),
+		func(string) (string, error) { return "some words", nil })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -73,8 +73,8 @@ func (s *settling) describe(lamports uint64) string {
 		chain.FormatSOL(s.spent/(s.height-s.from)))
 }
 
-// feePayer returns the key that pays for what this node submits. The library's way derives it from the secret each time, which took a twentieth of the
-// processor time of an idle node.
+// feePayer returns the key that pays for what this node submits. The library's way derives it from the secret each
+// time, which took a twentieth of the processor time of an idle node.
 func (hm *Monitor) feePayer() intent.Key {
 	return intent.Key(hm.Keys.FeePayer.Public().(ed25519.PublicKey))
 }

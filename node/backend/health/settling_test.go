@@ -28,9 +28,12 @@ func TestHowLongTheFeePayerLasts(t *testing.T) {
 	}{
 		{0, 100, 1_000_000_000, 0, ""},
 		{time.Minute, 101, 999_000_000, 0, ""}, // too short a time
-		{time.Hour, 110, 990_000_000, 99 * time.Hour, ": enough for 4 days, at the 0.001 SOL that a height has cost on average"},
-		{2 * time.Hour, 110, 2_000_000_000, 400 * time.Hour, ": enough for 16 days, at the 0.001 SOL that a height has cost on average"},
-		{4 * time.Hour, 120, 190_000_000, 0, ": enough for less than an hour, at the 0.091 SOL that a height has cost on average"},
+		{time.Hour, 110, 990_000_000, 99 * time.Hour,
+			": enough for 4 days, at the 0.001 SOL that a height has cost on average"},
+		{2 * time.Hour, 110, 2_000_000_000, 400 * time.Hour,
+			": enough for 16 days, at the 0.001 SOL that a height has cost on average"},
+		{4 * time.Hour, 120, 190_000_000, 0,
+			": enough for less than an hour, at the 0.091 SOL that a height has cost on average"},
 	} {
 
 		s.look(began.Add(step.after), step.height, balance, step.lamports)
