@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"sync"
 	"time"
 
@@ -367,9 +368,16 @@ func (d *driver) follow(ctx context.Context) {
 		}
 
 		g.Go(func() error {
-			if s, err := d.nodes[j.node].Intent(ctx, j.id); err == nil {
+			s, err := d.nodes[j.node].Intent(ctx, j.id)
+			if err == nil {
 				statuses[n] = s
 			}
+
+			// No node has promised to keep a gossiped intent, so a crash can lose one that was pending.
+			if p, ok := errors.AsType[*client.Problem](err); ok && j.gossip && p.StatusCode == http.StatusNotFound {
+				j.state = ""
+			}
+
 			return nil // a node that does not answer is asked again
 		})
 	}

@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/gcpace"
 	"github.com/phantom-paradox/paradox/testnet/traffic"
@@ -182,6 +184,29 @@ func TestLostGossipGoesOverHTTP(t *testing.T) {
 	d = drive(t, 100)
 	d.gossip = gossipFunc(func([]*intent.Signed) error { return errors.New("no peers") })
 	d.run(t, 100)
+	if err := d.tally.verdict(); err != nil {
+		t.Error(err)
+	}
+}
+
+// Nodes do not flush gossiped intents at once, so a crash of all nodes can lose some that were already pending.
+func TestGossipThatACrashHasLostGoesOverHTTP(t *testing.T) {
+	d := drive(t, 100)
+	if _, err := d.step(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+
+	at := slices.IndexFunc(d.inFlight, func(j *job) bool { return j.gossip && j.state == client.Pending })
+	if at < 0 {
+		t.Fatal("got no gossiped intent that is pending, want one")
+	}
+
+	lost := d.inFlight[at].id
+	delete(d.net.known, lost)
+	d.net.order = slices.DeleteFunc(d.net.order, func(id intent.ID) bool { return id == lost })
+
+	d.run(t, 100)
+
 	if err := d.tally.verdict(); err != nil {
 		t.Error(err)
 	}
