@@ -1,7 +1,8 @@
 """Confirmations: proofs that a quorum has put an intent into a slice (docs/spec/slices.md)."""
 
+import functools
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -81,7 +82,8 @@ def _verify_confirmation(
     return Slice(f["height"], f["generation"], f["slice"], f["time"], until, digest, epoch)
 
 
-def _parse_slice(body: bytes) -> dict[str, Any]:
+@functools.lru_cache(maxsize=64)  # Concurrent payments share their slices.
+def _parse_slice(body: bytes) -> Mapping[str, Any]:
     """Reads the body of a slice."""
     if len(body) > _MAX_BODY:
         raise EncodingError(f"a slice has at most {_MAX_BODY} bytes")

@@ -66,13 +66,19 @@ def _little(n: int, size: int) -> bytes:
     return n.to_bytes(size, "little")
 
 
+@functools.lru_cache(maxsize=16)  # The receipts of a height all have its header.
+def _decode_header(body: bytes) -> Any:
+    return enc.decode_cbor(body)
+
+
 def parse_header(body: bytes) -> Header:
     """Reads a header body in its one form."""
     if len(body) > MAX_HEADER:
         raise EncodingError(f"a header has at most {MAX_HEADER} bytes")
-    f = enc.decode_cbor(body)
+    f = _decode_header(bytes(body))
     if not isinstance(f, dict) or f.get("v") != 1:
         raise EncodingError("a header is a map with v 1")
+    f = dict(f)  # The caller gets these fields, and may change them.
     members = f.pop("members", None)
     good = set(f) == {"v", "vrf_proof", "batch", *_DIGESTS, *_SMALL, *_LARGE}
     good = good and all(isinstance(f[n], bytes) and len(f[n]) == 32 for n in _DIGESTS)
