@@ -9,7 +9,7 @@ const budgets = [
   ['core', "export * from '@phantom-paradox/core'", 46_200],
   ['core/ledger', "export * from '@phantom-paradox/core/ledger'", 16_000],
   ['core/proof', "export * from '@phantom-paradox/core/proof'", 37_300],
-  ['client', "export * from '@phantom-paradox/client'", 125_200],
+  ['client', "export * from '@phantom-paradox/client'", 125_400],
   ['react', "export * from '@phantom-paradox/react'", 2_400],
   ['gossip', "export * from '@phantom-paradox/gossip'", 150_000], // nearly all of it is libp2p
   ['what a page does not use', "import '@phantom-paradox/core'; import '@phantom-paradox/client'; import '@phantom-paradox/react'; import '@phantom-paradox/gossip'", 100],

@@ -8255,6 +8255,33 @@ var exchangeOver = (requestOf2) => (url, question, limits) => {
   }).finally(() => clearTimeout(timer));
 };
 
+// packages/client/dist/pace.js
+var spacing = 1e3 / 49;
+var pacedTime = 6e4;
+var longestDelay = 1e4;
+var Pace = class {
+  clock;
+  until = 0;
+  nextTurn = 0;
+  constructor(clock) {
+    this.clock = clock;
+  }
+  /** Notes that the node has refused a request for its rate limit. */
+  refused() {
+    this.until = this.clock.now() + pacedTime;
+  }
+  /** Returns the milliseconds until a request may leave. An urgent one leaves at once, and delays later ones instead. */
+  take(isUrgent) {
+    const now = this.clock.now();
+    if (now >= this.until) {
+      return 0;
+    }
+    const delay = Math.min(Math.max(this.nextTurn - now, 0), longestDelay);
+    this.nextTurn = now + delay + spacing;
+    return isUrgent ? 0 : Math.ceil(delay);
+  }
+};
+
 // packages/client/dist/statuslists.js
 var maxIds = 500;
 var idsPerRequest = 100;
@@ -8420,7 +8447,7 @@ var Nodes = class {
     this.settings = settings;
     this.nodes = settings.nodes.map((address2) => {
       const lists = new StatusLists(settings, (question) => this.fetchJson(address2, question));
-      return { address: address2, lists, banned: void 0, restsUntil: 0, overdue: 0, checked: void 0 };
+      return { address: address2, lists, pace: new Pace(settings.clock), banned: void 0, restsUntil: 0, overdue: 0, checked: void 0 };
     });
     this.crowd = new Crowd(settings);
     this.known = new Committees(settings);
@@ -8760,6 +8787,10 @@ var Nodes = class {
   async fetchJson(address2, q, wait = this.settings.answerTimeout) {
     const { clock } = this.settings;
     const node = this.nodes.find((n) => n.address === address2);
+    const delay = node.pace.take(q.body !== void 0);
+    if (delay > 0) {
+      await clock.sleep(delay, q.signal);
+    }
     const lateFrom = clock.now() + wait - timerSlack;
     const response = await this.exchange(address2, { ...q, path: this.known.omitting(q.path) }, wait).catch((error) => {
       if (clock.now() >= lateFrom) {
@@ -8781,6 +8812,9 @@ var Nodes = class {
     }
     const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
     const limited = response.status === 429 && value?.results === void 0;
+    if (limited && this.crowd.isCrowded) {
+      node.pace.refused();
+    }
     if (!good || limited) {
       const told = Object.entries(typeof value === "object" && !Array.isArray(value) ? value ?? {} : {}).map(([name, v]) => [name, typeof v === "string" ? this.withoutPath(address2, v) : v]);
       throw problem(address2, response, Object.fromEntries(told));

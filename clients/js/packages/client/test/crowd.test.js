@@ -85,6 +85,35 @@ test('a steady stream of payments that wait for their height takes at most 0.2 r
   assert.ok(clock.now() - settledAt < 1500, `want all waits to end within 1,500 ms, got ${clock.now() - settledAt}`);
 }));
 
+test('a busy client that meets the rate limit keeps to it, and does not retry all its calls every second', () => inVirtualTime(async (clock) => {
+  const { node, client, payAll } = stage(clock);
+  const ids = await payAll(8);
+  const waits = ids.map((id) => client.waitFor(id, 'settled'));
+
+  node.wallet = FakeNode.prototype.wallet;
+  const handle = node.handle.bind(node);
+  const limit = { tokens: 50, at: clock.now(), refused: 0 };
+  node.handle = async (path, init) => {
+    Object.assign(limit, { tokens: Math.min(50, limit.tokens + (clock.now() - limit.at) / 20), at: clock.now() });
+    if (limit.tokens < 1) {
+      limit.refused++;
+      return problem(429, 'rate_limited', { 'retry-after': '1' });
+    }
+    limit.tokens--;
+    return handle(path, init);
+  };
+
+  const began = clock.now();
+  await Promise.all(Array.from({ length: 200 }, async () => {
+    for (let k = 0; k < 5; k++) await client.wallet(shop);
+  }));
+  assert.ok(limit.refused <= 200, `want at most the first 200 requests refused, got ${limit.refused}`);
+  assert.ok(clock.now() - began < 24_000, `want 1,000 requests within 24 s, got ${clock.now() - began} ms`);
+
+  node.settleAll(ids, 3);
+  await Promise.all(waits);
+}));
+
 test('one wait after the other ends at a node without the route, and so do many at once', () => inVirtualTime(async (clock) => {
   const { node, client, payAll } = stage(clock);
   node.alter = () => problem(404, 'not_found');
