@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from paradox import Client, Outbox, Plan, Subscriptions, read_network
 
-THREADS = 256  # JavaScript runs as many charges at once.
+THREADS = 100  # The README advises this, because a node allows one address 128 connections.
 
 home, node, payee, outbox, count, price = sys.argv[1:]
 plan = Plan("TUSD", price, "hour", id="news")
