@@ -27,15 +27,25 @@ func Rules(ctx context.Context, node *client.Client) (*network.File, error) {
 // defaultNotice is how long the old rate stays valid after a raise, in seconds, unless the network needs more.
 const defaultNotice = 7 * 24 * 3600
 
-// FillNotice gives an amendment that raises the fee the default notice, unless it has one.
-func FillNotice(rules *network.File, a *network.Amendment) {
-	if a.Notice == 0 && a.FeeBps != nil && *a.FeeBps > rules.FeeBps {
-		a.Notice = max(defaultNotice, rules.LeastNotice())
+// Prepare returns a node's rules before and after an amendment. If the amendment raises the fee and has no notice,
+// Prepare gives it the default one.
+func Prepare(ctx context.Context, node *client.Client, a *network.Amendment) (before, after *network.File, err error) {
+	before, err = Rules(ctx, node)
+	if err != nil {
+		return nil, nil, err
 	}
+
+	if a.Notice == 0 && a.FeeBps != nil && *a.FeeBps > before.FeeBps {
+		a.Notice = max(defaultNotice, before.LeastNotice())
+	}
+
+	after, err = preview(before, a)
+
+	return before, after, err
 }
 
-// Preview returns the rules after an amendment, or the reason why a founding or the committee would refuse them.
-func Preview(rules *network.File, a *network.Amendment) (*network.File, error) {
+// preview returns the rules after an amendment, or the reason why a founding or the committee would refuse them.
+func preview(rules *network.File, a *network.Amendment) (*network.File, error) {
 	if adopted := rulechange.Find(rules.Amendments, a); adopted != nil {
 		return nil, usererr.Input.Errorf("%s has adopted this amendment already, in height %d", rules.Name, adopted.Height)
 	}

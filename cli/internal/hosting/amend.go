@@ -39,14 +39,7 @@ func (h *Host) Amend(
 
 // prepare makes the checks of `paradox network amend`, and adds the purse of a new mint.
 func (h *Host) prepare(ctx context.Context, a *network.Amendment, release string, without []string) error {
-	rules, err := approval.Rules(ctx, h.node)
-	if err != nil {
-		return err
-	}
-
-	approval.FillNotice(rules, a)
-
-	after, err := approval.Preview(rules, a)
+	_, after, err := approval.Prepare(ctx, h.node, a)
 	if err != nil {
 		return err
 	}
