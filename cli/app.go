@@ -25,7 +25,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/setup"
 )
 
-const description = `Paradox is a payment network on Solana that sets payments off against each other.
+const description = `Paradox is a payment network on Solana that nets payments, so only the difference has to move.
 
   paradox testnet up              run a whole network on this machine
   paradox init --network URL      join a network by the address of a node
@@ -37,12 +37,12 @@ const description = `Paradox is a payment network on Solana that sets payments o
   paradox history                 list your payments
   paradox withdraw 10 TUSD        take tokens out of the vault
   paradox run                     run a node of your own
-  paradox status                  show what it is doing
+  paradox status                  show what the node is doing
   paradox doctor                  find what is wrong, and what to do
 
-In the market, paradox asks lists the offers. To buy one, use paradox intent buy, and to sell, paradox intent ask.
+To trade, list the offers with paradox asks, buy one with paradox intent buy, or sell with paradox intent ask.
 
-paradox help COMMAND explains a command. All of them are listed below. The manual, which they cite as docs/, is at
+All commands are listed below, and paradox help COMMAND explains each one. Paths such as docs/ refer to the manual at
 https://github.com/phantom-paradox/paradox/tree/main/docs
 
 Exit codes: 0 done; 1 the operation failed; 2 bad input: a flag, a file or a setting that you can fix; 3 the node, or

@@ -134,13 +134,16 @@ func (l *statusList) add(status *wire.IntentStatus, failure *wire.Problem) (err 
 
 	if height != nil {
 		key := sharedKey{body: string(height.Proof.HeaderBody), isSettled: height.Settled != nil}
-		if entry.Height, err = l.share(&l.heights, key, height); err != nil {
+
+		entry.Height, err = l.share(&l.heights, key, height)
+		if err != nil {
 			return err
 		}
 	}
 
 	if slice != nil {
-		if entry.Slice, err = l.share(&l.slices, sharedKey{body: string(slice.SliceBody)}, slice); err != nil {
+		entry.Slice, err = l.share(&l.slices, sharedKey{body: string(slice.SliceBody)}, slice)
+		if err != nil {
 			return err
 		}
 	}
