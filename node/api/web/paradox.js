@@ -8787,7 +8787,7 @@ var Nodes = class {
   async fetchJson(address2, q, wait = this.settings.answerTimeout) {
     const { clock } = this.settings;
     const node = this.nodes.find((n) => n.address === address2);
-    const delay = node.pace.take(q.body !== void 0);
+    const delay = node.pace.take(q.body !== void 0 || q.path === "/api/status");
     if (delay > 0) {
       await clock.sleep(delay, q.signal);
     }

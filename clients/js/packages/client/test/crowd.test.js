@@ -104,9 +104,15 @@ test('a busy client that meets the rate limit keeps to it, and does not retry al
   };
 
   const began = clock.now();
-  await Promise.all(Array.from({ length: 200 }, async () => {
+  const reads = Promise.all(Array.from({ length: 200 }, async () => {
     for (let k = 0; k < 5; k++) await client.wallet(shop);
   }));
+
+  await clock.sleep(3000);
+  await client.clocks();
+  assert.ok(clock.now() - began < 3100, `want the node's time at once, got it after ${clock.now() - began - 3000} ms`);
+
+  await reads;
   assert.ok(limit.refused <= 200, `want at most the first 200 requests refused, got ${limit.refused}`);
   assert.ok(clock.now() - began < 24_000, `want 1,000 requests within 24 s, got ${clock.now() - began} ms`);
 
