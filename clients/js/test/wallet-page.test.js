@@ -200,7 +200,10 @@ const settled = (page) => page.locator('#intents li[data-id]', { hasText: 'It is
 // The page can show the effect of a transaction while it still waits for it, and it signs nothing else until then.
 const press = async (page, name, within = page) => {
   await page.locator('#signing').waitFor({ state: 'hidden' });
-  await within.getByRole('button', { name, exact: true }).click();
+
+  // The page holds a button that has just moved under the pointer, and Playwright would scroll while it retries.
+  await page.mouse.move(0, 0);
+  await within.getByRole('button', { name, exact: true }).and(page.locator(':not([data-held])')).click();
 };
 const linkTo = (wallet, request) => formatRequestLink(client.network, `${net.nodes[0]}/wallet`, { to: wallet.signer.address, mint: 'TUSD', ...request });
 
