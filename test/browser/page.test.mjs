@@ -328,13 +328,16 @@ async function fits (page, width) {
   assert.deepEqual(wide, [], `beyond ${width} pixels`)
 }
 
-// moved is a settled round in which money moves.
+// moved finds a settled round in which money moves, and a payment in it.
 async function moved () {
   for (let after = ''; ;) {
     const list = await api('/api/rounds?limit=50' + (after && '&after=' + after))
-    const round = list.rounds.find((r) => r.settlement.state === 'settled' && r.outcome.changes > 0)
-    if (round) return round
-    assert.ok(list.next, 'no round moved money')
+    for (const round of list.rounds.filter((r) => r.settlement.state === 'settled' && r.outcome.changes > 0)) {
+      const { intents } = await api('/api/batches/' + round.header.batch)
+      const payment = intents.find(({ intent }) => intent.kind === 'pay')
+      if (payment) return { round, payment }
+    }
+    assert.ok(list.next, 'no round has a payment that moved money')
     after = list.next
   }
 }
@@ -345,7 +348,7 @@ test('a round shows its picture, its settlement and its intents; a wallet its re
     await page.goto(address + '/rounds')
     await live(page)
     await settledAbove(page, 0)
-    const round = await moved()
+    const { round } = await moved()
     await page.fill('.find input', String(round.header.height))
     await page.click('.find button')
     await page.waitForURL(`**/round/${round.header.height}`)
@@ -395,9 +398,7 @@ test('a round shows its picture, its settlement and its intents; a wallet its re
 // Every page, in both colour schemes, keeps the rules of WCAG 2.1 AA that a program can check, contrast among them.
 test('pages are accessible', bounded, async (t) => {
   const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
-  const round = await moved()
-  const batch = await api('/api/batches/' + round.header.batch)
-  const { id, intent } = batch.intents.find((i) => i.intent.kind === 'pay') ?? batch.intents[0]
+  const { round, payment: { id, intent } } = await moved()
   const { height } = round.header
   const [{ mint }] = (await api('/api/network')).mints
   const checkout = `/wallet?#pay:${intent.from}?amount=1&memo=order&spl-token=${mint}`
@@ -438,8 +439,8 @@ async function checker (t) {
 }
 
 test('a receipt and a batch are checked in the browser, which sends them nowhere', bounded, async (t) => {
-  const { header: { height, batch } } = await moved()
-  const { intents: [{ id }] } = await api('/api/batches/' + batch)
+  // It must be a payment, because for the receipt of a purchase the page asks the node for the offer.
+  const { round: { header: { height, batch } }, payment: { id } } = await moved()
   const receipt = JSON.stringify(await api(`/api/rounds/${height}/proof/${id}`))
   const car = await (await fetch(`${address}/api/batches/${batch}?format=car`, { signal: AbortSignal.timeout(deadline) })).arrayBuffer()
 
