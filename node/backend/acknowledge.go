@@ -16,17 +16,17 @@ var errMoved = fmt.Errorf("%w: it has moved to another home", wire.ErrNotReady)
 
 // Submit passes intents to admission.
 func (be *Backend) Submit(ctx context.Context, list []*intent.Signed) ([]outcome.Verdict, error) {
-	return acknowledge(be, func() ([]outcome.Verdict, error) { return be.queries.Submit(ctx, list) })
+	return acknowledge(be, func() ([]outcome.Verdict, error) { return be.submit(ctx, list) })
 }
 
 // Approve records an operator's approval of a change of members, or of an amendment.
 func (be *Backend) Approve(ctx context.Context, data []byte) (*wire.Approved, error) {
-	return acknowledge(be, func() (*wire.Approved, error) { return be.overviews.Approve(ctx, data) })
+	return acknowledge(be, func() (*wire.Approved, error) { return be.approve(ctx, data) })
 }
 
 // NameSuccessor records an operator's statement on the successor.
-func (be *Backend) NameSuccessor(ctx context.Context, data []byte) (*wire.Stated, error) {
-	return acknowledge(be, func() (*wire.Stated, error) { return be.overviews.NameSuccessor(ctx, data) })
+func (be *Backend) NameSuccessor(_ context.Context, data []byte) (*wire.Stated, error) {
+	return acknowledge(be, func() (*wire.Stated, error) { return be.nameSuccessor(data) })
 }
 
 // acknowledge returns the answer of a durable write only if a move file is sure to contain that write. The file shows

@@ -125,6 +125,8 @@ type Backend struct {
 	monitor *health.Monitor
 	indexer *indexer.Indexer
 	thinner *thinning.Thinner
+
+	unstored storeFailures
 }
 
 var (
@@ -161,7 +163,7 @@ func New(c Config) *Backend {
 	return &Backend{
 		Config: c, monitor: monitor, indexer: indexes, thinner: thinner,
 		queries: query.New(query.Config{Node: n, Clock: c.Clock, Logger: c.Logger, Vault: c.Vault, Settler: c.Settler,
-			Pool: c.Pool, Admitter: c.Admitter, IPFS: c.IPFS, Blocks: c.Blocks, Archives: c.Archives,
+			Pool: c.Pool, IPFS: c.IPFS, Blocks: c.Blocks, Archives: c.Archives,
 			PeerHolders: c.PeerHolders, Cluster: cluster, EventIndex: indexes.Events}),
 		overviews: overview.New(overview.Config{Node: n, Settings: c.Settings, Version: c.Version, Started: c.Started,
 			Clock: wall, Metrics: c.Metrics, Vault: c.Vault, Exchange: c.Exchange, SuccessionSyncer: c.SuccessionSyncer,

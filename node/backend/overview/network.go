@@ -30,7 +30,7 @@ func (rp *Reporter) Network(context.Context) (*wire.Network, error) {
 		addresses = append(addresses, rp.Host.MemberAddrs()...)
 	}
 
-	changes, amendments := rp.pending()
+	changes, amendments := rp.Pending()
 	return &wire.Network{Name: file.Name, Hash: rp.Net.Hash, Mints: append([]intent.Mint{}, file.Mints...),
 		FeeBps: file.FeeBps, FeeOwner: file.FeeOwner,
 		MaxAge: file.MaxAge, Members: view.Members(members), Threshold: network.Threshold(members), Epoch: s.Epoch,

@@ -1,5 +1,4 @@
-// Package overview describes the node, its peers and the committee, and accepts what operators sign
-// about the committee.
+// Package overview describes the node, its peers and the committee.
 package overview
 
 import (
@@ -77,7 +76,7 @@ func (rp *Reporter) Status(context.Context) (*wire.Status, error) {
 	} else if was := rp.Removed(); was != "" && out.Why == "" {
 		out.Why = was
 	}
-	out.Changes, out.PendingAmendments = rp.pending()
+	out.Changes, out.PendingAmendments = rp.Pending()
 	out.Successor, out.Settling = rp.successor(), rp.Settling()
 	out.Window = view.Window(s.Union)
 	if rp.File.Params.Slice != 0 {

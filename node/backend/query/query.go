@@ -4,20 +4,16 @@ package query
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/time/rate"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/backend/eventindex"
 	"github.com/phantom-paradox/paradox/node/backend/view"
 	"github.com/phantom-paradox/paradox/node/consensus"
@@ -39,7 +35,6 @@ type Config struct {
 	Cluster     Cluster      // nil: the times of events are estimated
 	Settler     view.Settler // nil: this node does not submit
 	Pool        *mempool.Pool
-	Admitter    *admission.Admitter
 	IPFS        *storage.IPFS
 	Blocks      *blocks.Store
 	Archives    *archive.Finder
@@ -58,9 +53,6 @@ type Reader struct {
 	trail        batchTrail
 	activity     activityCache
 	holdersLimit *rate.Limiter // questions to the members
-
-	storing  sync.Mutex // guards unstored
-	unstored failurelog.Failures
 }
 
 // New returns a Reader.
@@ -115,43 +107,16 @@ func (rd *Reader) Ready() error {
 	return nil
 }
 
-// noteStored logs once that submitted intents cannot be stored, and again if that lasts: on a full
-// disk none can, and many come each second.
-func (rd *Reader) noteStored(ctx context.Context, err error) {
-	if err != nil && !errors.Is(err, mempool.ErrDisk) {
-		return
-	}
-	rd.storing.Lock()
-	defer rd.storing.Unlock()
-	if err == nil {
-		rd.unstored.Passed()
-		return
-	}
-	if level, news := rd.unstored.Record(time.Now(), "store"); news {
-		rd.Logger.Log(ctx, level, "submitted intents could not be stored", "err", err)
-	}
-}
-
-// Submit passes intents to admission.
-func (rd *Reader) Submit(ctx context.Context, list []*intent.Signed) ([]outcome.Verdict, error) {
-	verdicts, err := rd.Admitter.Submit(ctx, list)
-	rd.noteStored(ctx, err)
-	switch {
-	case errors.Is(err, admission.ErrNotReady):
-		return nil, view.NotReady(rd.Engine.Status())
-	case err != nil && ctx.Err() != nil:
-		return nil, ctx.Err() // the client has disconnected
-	case errors.Is(err, mempool.ErrDisk):
-		return nil, fmt.Errorf("%w: it cannot write to its disk", wire.ErrNotReady)
-	case err != nil:
-		return nil, err
-	}
-
+// ExplainVerdicts adds to the verdicts on submitted intents what only the state and the records can say: that a refused
+// intent may have been settled in a deleted height, and why a pending one has to wait.
+func (rd *Reader) ExplainVerdicts(list []*intent.Signed, verdicts []outcome.Verdict) error {
 	if err := rd.explainPruned(list, verdicts); err != nil {
-		return nil, err
+		return err
 	}
+
 	rd.explainWaiting(list, verdicts)
-	return verdicts, nil
+
+	return nil
 }
 
 // RoundEvent returns the event of the API for what happened to a height.

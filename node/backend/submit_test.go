@@ -1,4 +1,4 @@
-package query
+package backend
 
 import (
 	"bytes"
@@ -13,14 +13,14 @@ import (
 // On a full disk no submitted intent can be stored. A thousand of them make one line, and the next failure after a success is news.
 func TestIntentsThatCannotBeStoredMakeOneLine(t *testing.T) {
 	var log bytes.Buffer
-	rd := &Reader{Config: Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}}
+	logger, unstored := slog.New(slog.NewTextHandler(&log, nil)), new(storeFailures)
 	for round := 1; round <= 2; round++ {
 		for range 1000 {
-			rd.noteStored(t.Context(), fmt.Errorf("%w: the disk is full", mempool.ErrDisk))
+			unstored.note(t.Context(), logger, fmt.Errorf("%w: the disk is full", mempool.ErrDisk))
 		}
 		if got := strings.Count(log.String(), "\n"); got != round {
 			t.Errorf("got %d lines, want %d", got, round)
 		}
-		rd.noteStored(t.Context(), nil)
+		unstored.note(t.Context(), logger, nil)
 	}
 }
