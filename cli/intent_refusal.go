@@ -118,5 +118,5 @@ func inProse(text string) []usererr.Hint {
 		return nil
 	}
 
-	return []usererr.Hint{{Text: text}}
+	return []usererr.Hint{usererr.Prose("%s", text)}
 }
