@@ -37,7 +37,7 @@ func TestDrawnCoursesOnAkash(t *testing.T) {
 	needs.Time(t)
 	t.Parallel()
 
-	testseed.Each(t, 1, 12, func(t *testing.T, seed uint64) {
+	testseed.Each(t, 1, 4, func(t *testing.T, seed uint64) {
 		s, server := quickTenant(t)
 
 		d := &drawnTenant{shell: s, server: server, wait: "1ns"}

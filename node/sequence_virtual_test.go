@@ -29,7 +29,7 @@ const mintSeeds = 10
 func TestSequencesInVirtualTime(t *testing.T) {
 	needs.Time(t)
 
-	for seed := range testseed.Range(t, 1, 100) {
+	for seed := range testseed.Range(t, 1, 30) {
 		mode := sequenceModes[seed%uint64(len(sequenceModes))]
 
 		t.Run(fmt.Sprint(seed, "-", mode), func(t *testing.T) {

@@ -12,7 +12,7 @@ type moneyArea struct {
 // moneyAreas returns the areas of a sample. A file belongs to the first one that matches it.
 func moneyAreas() []moneyArea {
 	debts := witness{pkg: "sheets/clearing", test: "TestSeeds"}
-	permissions := witness{pkg: "node", test: "TestSequencesInVirtualTime"}
+	permissions := aSequence()
 	lives := witness{pkg: "test/sim/scenarios/programs", test: "TestLives"}
 	histories := witness{pkg: "node", test: "(TestTheIndexesGiveTheRowsOfTheWalk|TestAThinnedHomeAnswersLikeItsTwin)"}
 	exports := witness{pkg: "cli/internal/exporting", test: ".*Export.*"}

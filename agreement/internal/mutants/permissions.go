@@ -2,7 +2,7 @@ package main
 
 // permissionMutants weaken cutoffs and bids. The users' sequences must find each.
 func permissionMutants() []trial {
-	weaken := witness{pkg: "node", test: "TestSequencesInVirtualTime"}.mustFind
+	weaken := aSequence().mustFind
 
 	return []trial{
 		weaken("cutoff-has-default-age", "node/consensus/merge.go",

@@ -130,24 +130,29 @@ func isNil(e ast.Expr) bool {
 
 // find implements finder. It runs the short tests of the mutant's package, and then the simulator.
 func (a moneyArea) find(ctx context.Context, dir, overlay string, _ uint64) (string, error) {
-	run := func(pkg string, args ...string) (string, error) {
+	run := func(w witness, args ...string) (string, error) {
 		tests := filepath.Join(dir, "tests")
-		if err := compileTests(ctx, pkg, overlay, tests); err != nil {
+		if err := compileTests(ctx, w.pkg, overlay, tests); err != nil {
 			return "", err
 		}
 
 		args = append(args, "-test.failfast")
 
-		return judgeRuns(ctx, func() ([]byte, error) { return command(ctx, pkg, tests, args...) })
+		return judgeRuns(ctx, func() ([]byte, error) {
+			c := newCommand(ctx, w.pkg, tests, args...)
+			c.Env = append(c.Env, w.environment()...)
+
+			return c.CombinedOutput()
+		})
 	}
 
 	// The timeouts are far above what these tests take.
-	by, err := run(a.dir, "-test.short", "-test.run="+a.tests, "-test.timeout=5m")
+	by, err := run(witness{pkg: a.dir}, "-test.short", "-test.run="+a.tests, "-test.timeout=5m")
 	if by != "" || err != nil || a.simulator == (witness{}) {
 		return by, err
 	}
 
-	return run(a.simulator.pkg, "-test.run=^"+a.simulator.test+"$", "-test.timeout=30m")
+	return run(a.simulator, "-test.run=^"+a.simulator.test+"$", "-test.timeout=30m")
 }
 
 // judgeRuns returns what finds a mutant. Tests must fail twice, because a busy machine can make them fail once.

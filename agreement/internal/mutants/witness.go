@@ -13,6 +13,18 @@ type witness struct{ pkg, test string }
 // aSeed returns the simulator of package consensus. It counts only if a seed breaks an invariant.
 func aSeed() witness { return inEngine("TestSeeds") }
 
+// aSequence returns the simulator of users who open sessions, offer and bid.
+func aSequence() witness { return witness{"node", "TestSequencesInVirtualTime"} }
+
+// environment returns the variables with which a witness runs. The sequences get more seeds than they have by default.
+func (w witness) environment() []string {
+	if w == aSequence() {
+		return []string{"SEEDS=100"}
+	}
+
+	return nil
+}
+
 func inEngine(test string) witness { return witness{"node/consensus", test} }
 
 // mustFind returns the trial of a mutant that replaces one text of a file.
@@ -28,6 +40,7 @@ func (w witness) find(ctx context.Context, dir, overlay string, seeds uint64) (s
 	}
 
 	run := newCommand(ctx, w.pkg, tests, "-test.run", "^"+w.test+"$", "-test.failfast")
+	run.Env = append(run.Env, w.environment()...)
 
 	failure := `--- FAIL: (\S+)`
 	if w == aSeed() || w == aChainSeed() {
