@@ -59,7 +59,7 @@ func (o operators) admits(name string, members []string) {
 // is on Akash.
 func TestANetworkOutlivesItsFounders(t *testing.T) {
 	released := releasedBinary(t)
-	o := newOperators(t, 3, "--network-version 2") // The last release runs no other.
+	o := newOperators(t, 3, "--network-version 4") // The last release runs no later one.
 	members := []string{founderHome(1), founderHome(2), founderHome(3)}
 
 	var founders []*process
