@@ -82,7 +82,7 @@ for (const [kind, flags] of [['window', ['--window', '2s']], ['plain', []]]) {
     await press('#pay > button')
     await sees('It is settled')
     await sees('876,419,754.087421')
-    assert.equal(await focused(), 'Pay', 'the focus after Pay')
+    assert.equal(await focused(), 'pay-submit', 'the focus after Pay')
     await look('paid')
 
     await page.focus('#tab-pay')
