@@ -105,14 +105,15 @@ func TestStrangersCannotKeepThePoolAwake(t *testing.T) {
 	// mostPerRound has the new intents, and the first few of the wallets that those concern.
 	const warmUp, mostPerRound = 8, 40
 
-	sizes := []int{1000, 20_000}
-	if testing.Short() {
-		sizes = sizes[:1]
-	}
+	const few, many = 1000, 20_000
 
 	for name, d := range disturbances() {
-		for _, size := range sizes {
+		for _, size := range []int{few, many} {
 			t.Run(fmt.Sprint(size, " ", name), func(t *testing.T) {
+				if size == many {
+					needs.Time(t)
+				}
+
 				c, _ := crowdOn(newPostponingRig(t, nil), d.reason, size)
 				c.disturb(d, warmUp, c.height)
 

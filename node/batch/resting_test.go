@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
@@ -383,17 +384,16 @@ func (c *crowd) busyRound(r reason, round func()) work {
 }
 
 func TestWorkDoesNotGrowWithWhatRests(t *testing.T) {
-	sizes := []int{200, 20_000}
-	if testing.Short() {
-		sizes = sizes[:1]
-	}
+	const few, many = 200, 20_000
 
 	all := []map[string]reason{reasonsOfPayments(), reasonsOfBuys(), reasonsOfBids(), reasonsOfOtherKinds()}
 	for _, reasons := range all {
 		for name, r := range reasons {
-			for _, size := range sizes {
-				t.Run(fmt.Sprint(size, " ", name), func(t *testing.T) { checkRest(t, r, size) })
-			}
+			t.Run(fmt.Sprint(few, " ", name), func(t *testing.T) { checkRest(t, r, few) })
+			t.Run(fmt.Sprint(many, " ", name), func(t *testing.T) {
+				needs.Time(t)
+				checkRest(t, r, many)
+			})
 		}
 	}
 }
