@@ -14,6 +14,7 @@ NEXT = clients/js/test/x402/next
 
 js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
 	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) NGINX=$(NGINX) npm run test:live --prefix clients/js
+	SCENARIO_CLIENTS=js/peers $(SCENARIOS)
 
 js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## make js with only sessions, the peers, the wallet page, the game's server, x402 and the payment scenarios on a real network
 	$(MAKE) --no-print-directory --keep-going -j 2 $(JS_QUICK)
@@ -38,7 +39,7 @@ js-quick-x402:
 	QUICK=1 node --test --test-reporter=spec --test-concurrency=1 clients/js/test/x402/table.js clients/js/test/x402/metered.js
 
 js-quick-driven:
-	SCENARIO_CLIENTS=js,js/peers $(SCENARIOS)
+	SCENARIO_CLIENTS=js $(SCENARIOS)
 	SIGNED_CLIENT=js $(SIGNED)
 	REFUSAL_CLIENT=js $(REFUSALS)
 	$(LIARS) -clients js,python

@@ -7,5 +7,6 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const out = fileURLToPath(new URL('../../../dist/js', import.meta.url));
 rmSync(out, { recursive: true, force: true });
 mkdirSync(out, { recursive: true });
-execFileSync('npm', ['pack', '--workspaces', '--pack-destination', out], { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] });
+const pack = ['pack', '--loglevel', 'warn', '--workspaces', '--pack-destination', out];
+execFileSync('npm', pack, { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] });
 console.log(`the packages are in ${out}`);
