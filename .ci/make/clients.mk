@@ -16,7 +16,7 @@ js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## the Jav
 	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) NGINX=$(NGINX) npm run test:live --prefix clients/js
 	SCENARIO_CLIENTS=js/peers $(SCENARIOS)
 
-js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## make js with only sessions, the peers, the wallet page, the game's server, x402 and the payment scenarios on a real network
+js-quick: js-checks clients/python/.venv/made $(QUICK_CHROMIUM) $(CADDY) $(NGINX) ## make js with only sessions, the peers, the wallet page, the game's server, x402 and the payment scenarios on a real network
 	$(MAKE) --no-print-directory --keep-going -j 2 $(JS_QUICK)
 
 # The parts of js-quick mostly wait for their networks, so two run at once. The longest come first, so that both
@@ -25,15 +25,15 @@ JS_QUICK = js-quick-wallet js-quick-driven js-quick-pages js-quick-servers js-qu
 .PHONY: $(JS_QUICK)
 
 js-quick-wallet:
-	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/page-references.test.js test/x402.test.js
+	cd clients/js && CHROMIUM=$(QUICK_CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/page-references.test.js test/x402.test.js
 
 js-quick-servers:
 	node --test --test-reporter=spec --test-concurrency=1 clients/js/test/payable.test.js clients/js/test/budgets.test.js clients/js/test/game-server.test.js clients/js/test/agent-wallet.test.js
 
 js-quick-pages:
-	CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec --test-concurrency=1 clients/js/test/page-amounts.test.js clients/js/test/page-standing.test.js clients/js/test/page-fee.test.js
-	QUICK=1 CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec clients/js/test/page-shares.test.js
-	QUICK=1 CHROMIUM=$(CHROMIUM) NGINX=$(NGINX) node --test --test-reporter=spec clients/js/test/peers.test.js
+	CHROMIUM=$(QUICK_CHROMIUM) node --test --test-reporter=spec --test-concurrency=1 clients/js/test/page-amounts.test.js clients/js/test/page-standing.test.js clients/js/test/page-fee.test.js
+	QUICK=1 CHROMIUM=$(QUICK_CHROMIUM) node --test --test-reporter=spec clients/js/test/page-shares.test.js
+	QUICK=1 CHROMIUM=$(QUICK_CHROMIUM) NGINX=$(NGINX) node --test --test-reporter=spec clients/js/test/peers.test.js
 
 js-quick-x402:
 	QUICK=1 node --test --test-reporter=spec --test-concurrency=1 clients/js/test/x402/table.js clients/js/test/x402/metered.js
@@ -123,8 +123,8 @@ postgres-life: postgres-deps js-packages ## eight workers through kills, freezes
 	.ci/postgres node --test --test-reporter=spec --test-concurrency=1 clients/js/test/postgres/chaos.js clients/js/test/postgres/guide.js
 	.ci/postgres node clients/js/test/postgres/rates.js
 
-web: build $(CHROMIUM) test/browser/node_modules/.package-lock.json ## the status page of a network in headless Chromium
-	CHROMIUM=$(CHROMIUM) npm test --prefix test/browser
+web: build $(QUICK_CHROMIUM) test/browser/node_modules/.package-lock.json ## the status page of a network in headless Chromium
+	CHROMIUM=$(QUICK_CHROMIUM) npm test --prefix test/browser
 
 firefox: build $(FIREFOX) test/browser/node_modules/.package-lock.json ## the wallet page in Firefox at a phone's widths, with axe-core (SCREENSHOTS=DIR keeps pictures)
 	FIREFOX=$(FIREFOX) node --test --test-reporter=spec test/browser/phone.test.mjs

@@ -2,6 +2,10 @@
 .PHONY: tools
 
 CHROMIUM ?= /usr/bin/chromium
+# The tests of each change use Chromium's headless shell, which opens a page in half the processor time. make js uses
+# the whole browser, and so do systems that have only that, such as Ubuntu.
+HEADLESS_SHELL := /usr/bin/chromium-headless-shell
+QUICK_CHROMIUM ?= $(firstword $(wildcard $(HEADLESS_SHELL) $(CHROMIUM)) $(HEADLESS_SHELL))
 # Ubuntu has no firefox-esr, and its runners come with firefox.
 FIREFOX ?= $(firstword $(wildcard /usr/bin/firefox-esr /usr/bin/firefox) /usr/bin/firefox-esr)
 CADDY   ?= /usr/bin/caddy
@@ -25,6 +29,9 @@ tools/python/.venv/made: clients/python/requirements.txt
 
 $(CHROMIUM):
 	.ci/apt chromium fonts-dejavu-core
+
+$(HEADLESS_SHELL):
+	.ci/apt chromium-headless-shell fonts-dejavu-core
 
 $(FIREFOX):
 	.ci/apt firefox-esr fonts-dejavu-core
