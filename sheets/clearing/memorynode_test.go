@@ -228,6 +228,31 @@ func (n *memoryNode) status(id intent.ID) any {
 	}
 }
 
+// statuses answers the list with which a client asks about more than a few intents at once.
+func (n *memoryNode) statuses(body []byte) any {
+	var asked wire.StatusIDs
+	if err := json.Unmarshal(body, &asked); err != nil {
+		n.t.Errorf("got %v, want a list of ids", err)
+	}
+
+	var entries []map[string]any
+
+	for _, id := range asked.IDs {
+		entry := map[string]any{"problem": notFound()}
+		if s := n.status(id); s != nil {
+			entry = map[string]any{"status": s}
+		}
+
+		entries = append(entries, entry)
+	}
+
+	return map[string]any{"statuses": entries}
+}
+
+func notFound() any {
+	return map[string]any{"status": http.StatusNotFound, "title": "Not Found", "code": "not_found"}
+}
+
 func (n *memoryNode) nonce(wallet intent.Key) client.Nonce {
 	window := must(n.opening.NonceWindow(wallet, wallet))
 	isTaken := func(nonce uint64) bool { return window.Used(nonce) || n.isPooled(wallet, nonce) }
@@ -310,6 +335,8 @@ func (n *memoryNode) answer(r *http.Request) any {
 	defer n.mu.Unlock()
 
 	switch path := strings.Split(strings.TrimPrefix(r.URL.Path, "/api/"), "/"); {
+	case path[0] == "statuses":
+		return n.statuses(must(io.ReadAll(r.Body)))
 	case r.Method == http.MethodPost:
 		body := must(io.ReadAll(r.Body))
 		if n.losesFirstAnswers {
@@ -354,7 +381,7 @@ func (c connection) RoundTrip(r *http.Request) (*http.Response, error) {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(http.StatusNotFound)
 
-		body = map[string]any{"status": http.StatusNotFound, "title": "Not Found", "code": "not_found"}
+		body = notFound()
 	}
 
 	c.between(r)
