@@ -21,7 +21,7 @@ func (be *Backend) approve(ctx context.Context, data []byte) (*wire.Approved, er
 
 	switch {
 	case err == nil:
-		be.Roll.Refresh(ctx) // The answer says whether the change waits.
+		be.Roll.Refresh(ctx) // The response tells the operator which members the change is waiting for.
 	case errors.Is(err, membership.ErrNotReady):
 		return nil, view.NotReady(be.Engine.Status())
 	case errors.Is(err, membership.ErrKnown):
