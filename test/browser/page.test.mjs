@@ -39,7 +39,8 @@ after(async () => {
 
 // look opens a page that writes down what goes wrong on it and what it asks for.
 async function look (t, options = {}) {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, ...options })
+  // Without a graphics card, the fading colour of each new height would keep a core busy.
+  const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, reducedMotion: 'reduce', ...options })
   t.after(async () => {
     // A page keeps polling, and a route that is still answering it would throw once the context has closed.
     for (const open of context.pages()) await open.unrouteAll({ behavior: 'ignoreErrors' })
@@ -319,6 +320,29 @@ test('what the network says is text, never markup', bounded, async (t) => {
     await page.unrouteAll({ behavior: 'ignoreErrors' })
     await page.close()
   }
+})
+
+// A page that needs longer to draw an event than the node needs to send the next falls ever further behind, and freezes.
+test('a burst of events draws the list of heights only a few times', bounded, async (t) => {
+  const { page } = await look(t)
+  const burst = 200
+  const { rounds: [round] } = await api('/api/rounds?limit=1')
+  const events = Array.from({ length: burst }, (_, i) => ahead + i).map((height) =>
+    `event: round\ndata: ${JSON.stringify({ state: 'decided', height, round: { ...round, header: { ...round.header, height } } })}\n\n`)
+  await page.route(address + '/api/rounds?**', () => {}) // without an answer, only the events draw rows
+  await page.route(address + '/api/events', (route) => route.fulfill({ contentType: 'text/event-stream', body: 'retry: 600000\n\n' + events.join('') }))
+  await page.addInitScript(() => {
+    const create = document.createElement.bind(document)
+    window.rowsMade = 0
+    document.createElement = (tag) => {
+      if (tag === 'tr') window.rowsMade++
+      return create(tag)
+    }
+  })
+  await page.goto(address + '/rounds')
+  await heightAbove(page, ahead + burst - 2)
+  const drawings = await page.evaluate(() => window.rowsMade) / (await rows(page)).length
+  assert.ok(drawings <= burst / 10, `want at most ${burst / 10} drawings for ${burst} events, got ${drawings}`)
 })
 
 // fits says that a page does not scroll sideways.

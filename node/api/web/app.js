@@ -136,12 +136,17 @@ import { shareStream } from "./stream.js";
     for (const r of answer) if (older(r.header.height)) rounds.set(r.header.height, r);
   }
 
+  // A busy network sends events faster than a slow device can draw the list, so one drawing serves many events.
+  let changed; // the height of the last event
+  const showChanges = throttled(() => showRounds(changed), 500);
+
   function onRound(e) {
     heard.set(e.height, asked);
     heard.delete(e.height - kept);
     if (e.state === "undone") rounds.delete(e.height);
     else if (e.round) rounds.set(e.height, e.round);
-    showRounds(e.height);
+    changed = e.height;
+    showChanges();
     soon();
   }
 
