@@ -34,7 +34,8 @@ DEBT_COVERS = -coverpkg ./sheets/paid,./sheets/paymenthistory
 sim-debts: ## companies that clear their debts: SEEDS=1000, and all stories of up to STEPS=5 steps
 	@mkdir -p bin
 	STORY_STEPS=$(or $(STEPS),5) $(GO) test ./sheets/clearing -run '^TestEveryStoryOfOneInvoice$$'
-	SEEDS= $(GO) test ./sheets/paid ./sheets/paymenthistory ./sheets/payout $(DEBT_COVERS) -coverprofile bin/$@-tables.cover
+	SEEDS= $(GO) test ./sheets/paid ./sheets/paymenthistory ./sheets/payout ./sheets/clearing \
+		-skip '^TestSeeds$$|^TestEveryStoryOfOneInvoice$$' $(DEBT_COVERS) -coverprofile bin/$@-tables.cover
 	$(call seeds,1000) $(GO) test ./sheets/clearing -run '^TestSeeds$$|^TestOneOfSeveralNodes|^TestNoNode|BetweenTwoNodes' -timeout 0 $(DEBT_COVERS) -coverprofile bin/$@.cover
 	$(GO) run ./test/sim/unreached -list sheets/clearing/testdata/unreached.txt $(SIM_LENIENT) \
 		bin/$@.cover bin/$@-tables.cover

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/sheets/invoicename"
 )
 
 func TestAnInvoiceThatDoesNotFitAMemoIsHashed(t *testing.T) {
@@ -30,5 +31,15 @@ func TestAnUncertainPaymentIsNotDescribedAsPending(t *testing.T) {
 
 	if got := (Payment{IsUncertain: true}).Describe(new(intent.Network)); !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAGarbledNumberIsRecognisedInARecordAndAsAKey(t *testing.T) {
+	for stored, want := range map[string]bool{
+		"Ñ÷åò-1": true, invoicename.Key("Ñ÷åò-1"): true, "Ñ÷åò-2": false, "Счет-1": false, "": false,
+	} {
+		if got := IsGarbled("Счет-1", stored); got != want {
+			t.Errorf("%q: got %t, want %t", stored, got, want)
+		}
 	}
 }

@@ -84,6 +84,8 @@ func (c cell) payment(earlier []*Payment) *Payment {
 		p.Owed = Record{Open: owed, OnTopOf: p.OnTopOf}
 	}
 
+	p.AddShares(intent.Share{To: intent.Key{9}, Amount: c.amount("share")})
+
 	if c.has("uncertain") {
 		p.State = ""
 		p.IsUncertain = true

@@ -78,15 +78,28 @@ func TestADamagedOlderPartHidesNoPayment(t *testing.T) {
 // storedPayments is the number of payments of an indexedHome.
 const storedPayments = 100
 
+// ownPayment returns the payment of an invoice, whose number is also the nonce.
+func ownPayment(payee byte, number int) *intent.Signed {
+	return &intent.Signed{Form: 1, Intent: intent.Intent{
+		Kind: intent.Pay, From: intent.Key{1, 1}, To: &intent.Key{payee}, Mint: new(intent.Key), Amount: 5,
+		Memo: fmt.Sprint("OWN-", number), Nonce: uint64(number), Created: 1, Expires: 2,
+	}}
+}
+
 // storePayment stores the payment of an invoice under a private reference, as another program does.
 func storePayment(t *testing.T, dir string, payee byte, number int) *intent.Signed {
 	t.Helper()
 
-	signed := &intent.Signed{Form: 1, Intent: intent.Intent{
-		Kind: intent.Pay, From: intent.Key{1, 1}, To: &intent.Key{payee}, Mint: new(intent.Key), Amount: 5,
-		Memo: fmt.Sprint("OWN-", number), Nonce: uint64(number), Created: 1, Expires: 2,
-	}}
-	path := filepath.Join(dir, fmt.Sprintf("%x.intent", sha256.Sum256(signed.Encode())))
+	signed := ownPayment(payee, number)
+
+	return storeAs(t, dir, string(signed.Encode()), signed)
+}
+
+// storeAs stores an intent under a reference, and returns it.
+func storeAs(t *testing.T, dir, reference string, signed *intent.Signed) *intent.Signed {
+	t.Helper()
+
+	path := filepath.Join(dir, fmt.Sprintf("%x.intent", sha256.Sum256([]byte(reference))))
 
 	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(path, signed.Encode(), 0o600)); err != nil {
 		t.Fatal(err)

@@ -6,7 +6,9 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/clients/go/networks"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 
 func FuzzAnImportedRecordStaysInTheHome(f *testing.F) {
@@ -37,4 +39,22 @@ func FuzzAnImportedRecordStaysInTheHome(f *testing.F) {
 			t.Errorf("got %v, %v, %v, want %v", got, stored, err, want)
 		}
 	})
+}
+
+func TestARecordCountsOnlyInOneOfTheHomesNetworks(t *testing.T) {
+	const serial = "clr-0123456789abcdef-1"
+
+	other := networks.Network{Hash: intent.Hash{1}}
+
+	for network, isValid := range map[intent.Hash]bool{other.Hash: true, {2}: false} {
+		r := NewRounds(t.TempDir(), new(intent.Network), other)
+		round := Round{Version: RecordVersion, Network: network.String(), ID: paid.RoundOf(serial)}
+		round.Debts = map[string]Planned{serial: {Debtor: intent.Key{1}, Creditor: intent.Key{2}}}
+		must(r, r.Store(round))
+
+		got, err := r.Find(intent.Key{1}, intent.Key{2}, serial)
+		if (err == nil) != isValid || (got.Network == other.String()) != isValid {
+			t.Errorf("in the network %s: got %+v, %v, want the debt with its network: %t", network, got, err, isValid)
+		}
+	}
 }
