@@ -61,8 +61,7 @@ export class Shelf {
 
   /** @param {Abortable} options */
   async #refill(options) {
-    const kinds = this.#stock.kinds();
-    if (kinds.length === 0 && state.withdrawn.length === 0) return;
+    if (this.#stock.kinds().length === 0 && state.withdrawn.length === 0) return;
 
     await listUnsold(options);
     const filter = { from: studio.address, issuer: studio.address, show: 'all' };
@@ -71,6 +70,9 @@ export class Shelf {
     for (const { id, name } of open) this.#lastOffers.set(name, id);
 
     const newest = await newestNonce();
+
+    // The stock file can change during any wait, and `isOutdated` compares the kinds with it.
+    const kinds = this.#stock.kinds();
     const forAnyone = open.filter(({ intent }) => !intent.to);
     const outdated = forAnyone.filter((offer) => isOutdated(offer, kinds, newest));
     const current = forAnyone.filter((offer) => !outdated.includes(offer));

@@ -42,6 +42,22 @@ for (const WINDOW of ['20s', '0']) {
   });
 }
 
+test('an offer stays when its kind enters the stock file during a refill', bounded, async (t) => {
+  const game = await open(t, swordsAndArrows, { NODE_OPTIONS: `--import=${import.meta.resolve('./late-offers.js')}` });
+  const { client, studio: signer } = game;
+  writeStock(game, 'arrow-,1,1');
+  await seesShelf(game, ['arrow-1 1']);
+
+  await client.waitFor(await client.issue({ signer, item: 'sword-1' }), 'settled');
+  const { id } = await client.ask({ signer, item: 'sword-1', mint: 'TUSD', amount: '4', reference: 'sword' });
+  await seesShelf(game, ['arrow-1 1', 'sword-1 4']);
+
+  writeStock(game, 'arrow-,1,1', 'sword-,2,4');
+  await seesShelf(game, ['arrow-1 1', 'sword-1 4', 'sword-2 4']);
+  const offers = await client.asks({ item: `${signer.address}/sword-1` });
+  assert.deepEqual(offers.map((offer) => offer.id), [id]);
+});
+
 test('a stock file that STOCK names', bounded, async (t) => {
   const game = await open(t, swordsAndArrows, { STOCK: 'my stock.csv' });
   const { client, studio } = game;

@@ -87,7 +87,8 @@ test(
     assert.deepEqual(balances, [11_994_000n, 7_998_000n, 10_997_000n, 8_999_000n]);
 
     const after = await ann.view();
-    assert.deepEqual(after.auctions, before.auctions);
+    const expires = 1000 * Number(game.client.readLot(before.auctions[0].link).expires); // That release did not show it.
+    assert.deepEqual(after.auctions, [{ ...before.auctions[0], expires }]);
     assert.equal(after.news, before.news);
     assert.equal(after.netting.gross, '11994000');
 
