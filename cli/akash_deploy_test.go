@@ -69,6 +69,8 @@ func TestAkashFromDeployToClose(t *testing.T) {
 		t.Errorf("announces %q, to dial at %q, want 2 addresses each", v.Announce, v.Node.Bootstrap)
 	}
 
+	server.Saying()
+	s.expect(1, "the node may be starting", "akash", "logs")
 	server.Saying(`{"name":"node-0","message":"a line \u001b[2Jof the node"}`)
 	s.expect(0, "a line [2Jof the node", "akash", "logs")
 	s.expect(0, `{"line":"a line [2Jof the node","service":"node-0"}`, "--json", "akash", "logs", "--tail", "1")

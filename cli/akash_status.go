@@ -287,11 +287,21 @@ func (c akashLogsCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error
 			"continue with `paradox akash deploy`")
 	}
 
+	isEmpty := true
+
 	err = console.Logs(ctx, *s.Lease, akash.LogOptions{Follow: c.Follow, Tail: c.Tail}, func(service, line string) error {
+		isEmpty = false
+
 		return a.print(map[string]string{"service": service, "line": line}, func(w io.Writer) { fmt.Fprintln(w, line) })
 	})
 	if c.Follow && errors.Is(err, context.Canceled) {
 		return nil // it was interrupted, as it says it goes on until
+	}
+
+	// A provider ends a log by dropping the connection, so an empty log looks the same as a broken connection.
+	if err == nil && isEmpty && c.Tail > 0 {
+		return usererr.Remedy(fmt.Errorf("%w: it has sent no line", akash.ErrStream),
+			"the node may be starting, so run the command again in a moment")
 	}
 
 	return err
