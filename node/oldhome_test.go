@@ -231,6 +231,10 @@ func (h *oldHome) settle(list ...*intent.Signed) {
 		if hasTables, err := h.records.HasTables(p.Header.Height); err != nil || hasTables {
 			h.t.Fatalf("height %d: got tables or the error %v, want keys", p.Header.Height, err)
 		}
+
+		if round, err := h.records.Round(p.Header.Height); round == nil && !h.isSkipping {
+			h.t.Fatalf("height %d: got no round and the error %v, want the node to read it", p.Header.Height, err)
+		}
 	}
 
 	state, err := ledger.Load(h.file, h.states)
@@ -287,7 +291,7 @@ func (h *oldHome) setRound(tx *storage.Batch, height uint64, round *records.Roun
 		return h.records.SetRound(tx, height, round)
 	}
 
-	bucket, err := h.store.Bucket("records", storage.Retired, storage.Retired)
+	bucket, err := h.store.Bucket("book", storage.Retired, storage.Retired)
 	h.must(err)
 
 	whole, err := cbor.Marshal(round)
