@@ -8,10 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"sync/atomic"
 	"testing"
 
 	"github.com/dgraph-io/badger/v4"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 func sure[T any](value T, err error) T {
@@ -144,8 +147,13 @@ func TestALoadNeedsRoomForOneCopy(t *testing.T) {
 		err = in.Load(bytes.ReplaceAll(record, []byte("book\x00"), fmt.Appendf(nil, "%04d\x00", n)))
 	}
 
-	if !errors.Is(err, ErrDiskFull) || loaded < volume*4/5 {
-		t.Errorf("got %v after %d MB, want %v after four fifths of %d MB", err, loaded>>20, ErrDiskFull, volume>>20)
+	least := volume * 4 / 5
+	if runtime.GOOS == "windows" { // The newest logs are not sparse there.
+		least = volume * 3 / 4
+	}
+
+	if !errors.Is(err, ErrDiskFull) || loaded < least {
+		t.Errorf("got %v after %d MB, want %v after at least %d MB", err, loaded>>20, ErrDiskFull, least>>20)
 	}
 }
 
@@ -170,11 +178,10 @@ func TestOnlyAnAbandonedIncomingIsDeleted(t *testing.T) {
 }
 
 func TestAnIncomingKeepsALinkToAnotherVolume(t *testing.T) {
-	link := filepath.Join(t.TempDir(), "data")
-	if err := os.Symlink(t.TempDir(), link); err != nil {
-		t.Skip(err)
-	}
+	needs.Unix(t)
 
+	link := filepath.Join(t.TempDir(), "data")
+	sure(0, os.Symlink(t.TempDir(), link))
 	sure(0, sure(Receive(link, Options{})).Discard())
 
 	if _, err := os.Readlink(link); err != nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 
 	"github.com/dgraph-io/badger/v4"
@@ -202,6 +203,10 @@ func linkFile(from, to string) error {
 
 	switch kind := filepath.Ext(from); {
 	case kind == ".sst", kind == ".vlog" && info.Size() > logHeader: // Badger truncates a log without values.
+		if runtime.GOOS == "windows" && os.Link(from, to) == nil { // There, a symbolic link needs a privilege.
+			return nil
+		}
+
 		return os.Symlink(from, to)
 	case kind == ".mem", info.Name() == badger.ManifestFilename:
 		data, err := os.ReadFile(from)
